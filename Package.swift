@@ -183,6 +183,7 @@ let package = Package(
     ),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
+    module("DataDir/RepairProof", engines + ["DataDirReading", "Findings", "DataDirCheck"]),
     module(
       "DataDir/Histories",
       formats + ["StoreV2", "DataDirReading", "Findings", "DataDirCheck"]
@@ -195,22 +196,22 @@ let package = Package(
     module("DataDir/Explaining", formats + ["Findings"]),
     module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
     module("DataDir/Replay", engines + directory + ["Cryptography"]),
-    module("DataDir/DataDirWriting", member + directory + ["Replay"]),
+    module("DataDir/ProofReading", engines + directory + ["RepairProof", "Replay"]),
+    module("DataDir/DataDirWriting", member + directory + ["ProofReading", "Replay"]),
     module("DataDir/KubernetesObjects", cores + ["Cryptography", "DataDirReading"]),
     module(
       "DataDir/Deployments",
       base + ["DataDirReading", "KubernetesObjects", "Unpacking", "YAMLReading"]
     ),
-    module("DataDir/RepairAudit", formats + directory),
     module(
       "DataDir/DataDirRepair",
-      member + directory + ["DataDirWriting", "RepairAudit", "Replay"]
+      member + directory + ["DataDirWriting", "ProofReading", "RepairProof", "Replay"]
     ),
     module(
       "DataDir/AssayKit",
       member + directory + [
         "DataDirComparison", "DataDirRepair", "DataDirWriting", "Deployments", "KubernetesObjects",
-        "RemoteFiles", "RepairAudit", "Replay", "SystemIO", "Unpacking",
+        "RemoteFiles", "RepairProof", "Replay", "SystemIO", "Unpacking",
       ]
     ),
 
@@ -294,7 +295,7 @@ let package = Package(
       "RepairLaws",
       member + directory + [
         "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting",
-        "RepairAudit", "Replay", "SystemIO",
+        "ProofReading", "RepairProof", "Replay", "SystemIO",
       ]
     ),
     support(
@@ -362,7 +363,7 @@ let package = Package(
       "DataDirRepair",
       formats + directory + [
         "DamageRecipes", "DataDirRepair", "DataDirWriting", "FileImages", "PropertyTesting",
-        "RepairAudit", "Replay", "SystemIO", "ToolDriver",
+        "RepairProof", "Replay", "SystemIO", "ToolDriver",
       ]
     ),
     tests(

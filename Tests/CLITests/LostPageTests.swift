@@ -97,7 +97,9 @@ struct `what repair makes of lost pages` {
       #expect(plan.status == 4 && plan.output.contains("LOSES \(first) "), "\(plan.output)")
     }
     let plan = try desk.run("assay repair version --consistent -w json").output
-    #expect(plan.contains("/registry/events/ns2/object-2\"") && plan.contains("create_revision"))
+    #expect(
+      plan.contains("/registry/events/ns2/object-2\"") && plan.contains(#""grade":"unproven""#)
+    )
   }
 
   @Test func `values that are written again do not hide the state before a real power cut`() throws

@@ -127,7 +127,7 @@ struct MixedOriginTests {
       MixedOutage.unpack("restored") + " && cp backups/*-late.db young/member/snap/db"
     )
     let text = try desk.run("assay repair young").output
-    #expect(text.contains("LOSES perhaps entries 1 to 52 of the WAL; 26 keys"), "\(text)")
+    #expect(text.contains("LOSES perhaps entries 8 to 52 of the WAL; 25 keys"), "\(text)")
   }
 
   @Test(arguments: [("copied-origin", "m"), ("copied-twin", "m early.db")])
@@ -165,15 +165,20 @@ struct MixedOriginTests {
     #expect(run.status == 4 && run.output.contains("cross.restored-database"), "\(run)")
   }
 
-  @Test(arguments: [("three-restored", "m1 m2 m3 early.db"), ("newer-tool", "m later.db")])
+  /// Only the operator knows that a restore began with a backup, and not with one of equal keys.
+  @Test(arguments: [
+    ("three-restored", "m1 m2 m3 early.db", " --keep wal"), ("newer-tool", "m later.db", ""),
+  ])
   func `a restored member without a database loses nothing beside its backup`(
     folder: String,
-    paths: String
+    paths: String,
+    option: String
   ) throws {
     let desk = try Desk(MixedOutage.unpack(folder))
     let text = try desk.run("assay verify \(paths)").output
     #expect(text.contains("assay repair m") && !text.contains("snap restore"), "\(text)")
-    #expect(try desk.run("assay repair \(paths) --output out").status == 1)
+    #expect(try desk.run("assay repair \(paths)").output.contains(paths + option))
+    #expect(try desk.run("assay repair \(paths)\(option) --output out").status == 1)
     #expect(try desk.keys(of: "out") == desk.run("cat end.tsv").output)
   }
 

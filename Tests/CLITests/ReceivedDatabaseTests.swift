@@ -63,7 +63,12 @@ struct ReceivedDatabaseTests {
 
   @Test func `a received database that the WAL has not recorded is not left out in silence`() throws
   {
-    let desk = try Desk(Self.pending + " && truncate -s 1360 ../wal/*")
+    // Neither the WAL nor the root page of the last commit has come as far as the snapshot.
+    let desk = try Desk(
+      Self.unpack + " && root=$(od -An -tu8 -j32 -N8 cut/member/snap/db) && " + Self.pending
+        + " && dd if=/dev/zero of=db bs=4096 seek=$((root)) count=1 conv=notrunc"
+        + " && truncate -s 1360 ../wal/*"
+    )
     let report = try desk.run("assay verify cut -v").output
     #expect(
       report.contains("it has later writes") && !report.contains("only takes up"),

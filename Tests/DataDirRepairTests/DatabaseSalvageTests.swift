@@ -8,7 +8,8 @@ import Environment
 import FileImages
 import Findings
 import Histories
-import RepairAudit
+import ProofReading
+import RepairProof
 import SchemaFormat
 import TestRunning
 import TestSupport
@@ -41,11 +42,22 @@ struct DatabaseSalvageTests {
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
     return Result(
       report: salvage,
-      losses: try LossAudit(lineage)
-        .verdict(on: salvage.result(lastIndex: salvage.consistentIndex)).losses,
+      losses: try losses(of: salvage, from: lineage.own),
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
     )
+  }
+
+  /// Returns the objections of the proof to a join, without their keys.
+  private func losses(of salvage: JoinedDatabase, from own: Witnesses) throws -> [DataLoss] {
+    var facts = try SourceFacts(own)
+    (facts.isOwn, facts.isDiscarded) = (true, true)
+    let index = salvage.consistentIndex
+    var claim = Claim(RepairResult(consistentIndex: index, lastIndex: index))
+    (claim.base, claim.start) = (.database(facts), try salvage.start())
+    claim.takeStartAsResult()
+    let proof = try Proof(of: claim, in: [facts])
+    return Proof.Clause.allCases.flatMap(proof.objections).map { DataLoss($0.kind, $0.subject) }
   }
 
   /// Checks what must be true of every salvage.

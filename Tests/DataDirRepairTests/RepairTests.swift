@@ -192,7 +192,7 @@ struct RepairTests {
     let disk = InMemoryFileSystem(files)
     let plan = try plan(disk, "demo")
     let isKept = try Repair(plan, on: disk, runner: SerialRunner())
-      .replaceMember(room: hasRoom ? .max : 1).member.isOldKept
+      .replaceMember(room: hasRoom ? .max : 1).isOldKept
     #expect(isKept == hasRoom)
     for path in disk.files.keys where path.hasPrefix("demo/member/") {
       try disk.openForWriting(path).write([0xee], at: 0)

@@ -6,7 +6,7 @@ import DataDirRepair
 import Environment
 import FileImages
 import Findings
-import RepairAudit
+import RepairProof
 import Replay
 import SystemIO
 import TestRunning

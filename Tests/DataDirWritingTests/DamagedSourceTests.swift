@@ -138,7 +138,8 @@ struct DamagedSourceTests {
     let disk = disk(damage)
     let sound = try soundReport(damage)
     let last = sound?.parts?.backend?.lastRowRevision ?? 3
-    let isBehind = damage.testDescription == "a .snap is newer than the log"
+    let isBehind = ["a .snap is newer than the log", "root-lost-newer-rows-no-log"]
+      .contains(damage.testDescription)
     // The other moments may lie before a compaction, or before the beginning of the log.
     let moments: [(LogMoment, mayRefuse: Bool)] = [
       (.end, sound == nil), (.revision(last), sound == nil), (.revision(3), true),

@@ -205,10 +205,10 @@ struct ChangedMembersTests {
     cluster.kill()
     try cluster.run("rm -r m2/member/wal && mv early.db m2/member/snap/db")
     let plan = try plan("m1", "m2")
-    try #require(plan.steps.isEmpty && plan.summary.hasPrefix("Start m1:"), "\(plan.summary)")
-    let command = try #require(plan.summary.firstMatch(of: /`(assay member replace [^`]*)`/)).1
+    try #require(plan.summary.hasPrefix("Repair m2,"), "\(plan.summary)")
+    try cluster.carryOut(plan.steps.map(\.command))
     try start(0, knowing: [0])
-    try cluster.carryOut([String(command).replacing("DIR", with: "m2"), "rmdir m2/member/snap/db"])
+    #expect(try cluster.control(0, "member", "list").contains(/m2, .*, true\n/))
     try launch(1, knowing: [0, 1])
     try waitFor(lags ? "later" : "middle", on: 1)
   }

@@ -78,10 +78,12 @@ struct DeletedLogTests {
     try restart(after: "true")
     #expect(try folder.verify("m", "backups").status == 0)
     let repair = try folder.run(
-      "yes | head -c 32768 >m/member/snap/db; assay repair m backups -w json"
+      "yes | head -c 32768 >m/member/snap/db; assay repair m -w json"
     )
     #expect(repair.output.contains(#""losses":[]"#), "\(repair)")
-    try folder.run("assay repair m backups --in-place")
+    // No file shows that the backups are of another history.
+    let doubted = try folder.run("assay repair m backups --in-place --accept-loss")
+    #expect(doubted.output.contains("if it is of this history"), "\(doubted)")
     #expect(try folder.start("m").control("user", "list") == "alice\n")
   }
 

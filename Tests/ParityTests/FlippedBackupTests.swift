@@ -49,7 +49,9 @@ struct FlippedBackupTests {
     #expect(report.output.contains("victim") && !report.output.contains("night"), "\(report)")
     let repair = try #require(report.output.firstMatch(of: /`(assay repair [^`]*)`/)).1
     #expect(try folder.run("\(repair) -w json").output.contains("outvotedKeys"))
-    try #require(try folder.run("\(repair) --output new").status == 1)
+    // No vote proves a value.
+    #expect(try folder.run("\(repair) --output new").status == 4)
+    try #require(try folder.run("\(repair) --output new --accept-loss").status == 1)
     let server = try folder.start("new")
     #expect(try server.control("get", "victim", "--print-value-only") == "right-value\n")
     #expect(try server.keys().contains("night3"))
@@ -61,7 +63,9 @@ struct FlippedBackupTests {
 
   @Test func `two earlier backups outvote the later one and its member`() throws {
     for (name, damage) in [("new", "true"), ("rebuilt", "rm m/member/snap/db")] {
-      let run = try folder.run("\(damage) && assay repair m 1.db 2.db 3.db --output \(name)")
+      let run = try folder.run(
+        "\(damage) && assay repair m 1.db 2.db 3.db --output \(name) --accept-loss"
+      )
       try #require(run.status == 1, "\(run)")
       let server = try folder.start(name)
       #expect(try server.control("get", "victim", "--print-value-only") == "right-value\n")
@@ -79,17 +83,17 @@ struct FlippedBackupTests {
 
   @Test func `a key that goes away because it is outvoted is named`() throws {
     try folder.run("LC_ALL=C sed -i s/victim/victiX/ sound/member/snap/db")
-    let run = try folder.run("assay repair sound 1.db 2.db --output new -w json")
+    let run = try folder.run("assay repair sound 1.db 2.db --output new --accept-loss -w json")
     try #require(run.status == 1, "\(run)")
     #expect(run.output.contains(/"outvotedKeys".*"victiX".*"victim"/.dotMatchesNewlines()))
     #expect(try folder.start("new").keys().suffix(2) == ["night2", "victim"])
   }
 
   @Test func `backups from before a repair do not undo it`() throws {
-    let first = try folder.run("assay repair m 1.db 2.db --output new")
+    let first = try folder.run("assay repair m 1.db 2.db --output new --accept-loss")
     try #require(first.status == 1 && first.output.contains("changes victim, because"), "\(first)")
     let run = try folder.run("assay repair new 3.db --output again")
-    #expect(run.status == 4 && run.output.contains("differ in 1 key"), "\(run)")
+    #expect(run.status == 0 && run.output.hasPrefix("nothing to repair"), "\(run)")
     #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))
   }
 

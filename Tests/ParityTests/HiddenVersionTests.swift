@@ -13,7 +13,7 @@ struct HiddenVersionTests {
     return text[try #require(text.firstRange(of: "\"Key\"")).lowerBound...]
   }
 
-  @Test func `if the consistent state has doubtful versions, an exact earlier one is offered`()
+  @Test func `the consistent state is the last one whose versions are proven, too`()
     throws
   {
     let folder = try OutageFolder()
@@ -33,10 +33,8 @@ struct HiddenVersionTests {
     try folder.zeroPages(of: "m", with: "v16v")
 
     let plan = try folder.run("assay repair m").output
-    try #require(plan.contains("create_revision; "), "\(plan)")
-    let option = try #require(plan.firstMatch(of: /or, with (--revision \d+):/), "\(plan)").1
-    #expect(try folder.run("assay repair m -w json").output.contains(#""exactRevision":4"#))
-    let repair = try folder.run("assay repair m \(option) --accept-loss --output new")
+    try #require(plan.contains("the state that the cluster had at revision 4\n"), "\(plan)")
+    let repair = try folder.run("assay repair m --consistent --accept-loss --output new")
     try #require(repair.status == 1 && !repair.output.contains("certainty"), "\(repair)")
     #expect(try fields(of: folder.start("new")) == early)
   }

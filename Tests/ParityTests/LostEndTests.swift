@@ -61,7 +61,7 @@ struct LostEndTests {
     let run = try Tool.shell(
       "cd '\(scratch.path)' && \"$ASSAY\" repair m1 m2 m3 --alone --output new"
     )
-    #expect(run.status == 4 && run.output.contains("m2 has; 1 key:\n      late\n"), "\(run)")
+    #expect(run.status == 4 && run.output.contains(/m2.* has;.* 1 key:\n      late\n/), "\(run)")
   }
 
   /// An overflow page has no header, so one that was never written looks like part of a value.

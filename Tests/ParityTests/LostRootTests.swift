@@ -43,7 +43,7 @@ struct LostRootTests {
     }
     let repair = try folder.repair("m", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
-    #expect(repair.output.contains("revisions 4 and later"), "\(repair)")
+    #expect(repair.output.contains("revisions 4…20"), "\(repair)")
     #expect(try folder.run("assay repair new").status == 0)
     #expect(try folder.start("new").keys() == ["first", "second"])
   }

@@ -55,6 +55,7 @@ struct RestoredClusterTests {
     try cluster.run("\(repair) --output new --accept-loss")
     let server = try Peer(.v3_5, data: scratch.path("new"))
     #expect(try Set(server.keys()) == Self.keys)
+    #expect(try server.control("get", "victim").hasSuffix("right-value\n"))
     #expect(try server.control("get", "filler").hasSuffix("value 29\n"))
   }
 
@@ -82,7 +83,11 @@ struct RestoredClusterTests {
       sed -i s/right-v/rigXt-v/ m3/member/snap/db
       """
     )
-    try expectRepair(of: "m1 m2 m3 middle0.db")
+    // No vote proves a value, so the repair names the key.
+    let plan = try Comparison.of("m1 m2 m3 middle0.db", in: cluster.folder).recovery
+    let repair = try #require(plan.summary.firstMatch(of: /`(assay repair [^`]*--alone)`/)).1
+    try cluster.run("\(repair) | grep -A1 'another source has otherwise' | grep -q victim")
+    try expectLoneMember(after: repair)
   }
 
   @Test func `an abandoned database under the WAL of another member gives no rows`() throws {

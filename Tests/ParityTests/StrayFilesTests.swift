@@ -34,18 +34,12 @@ struct StrayFilesTests {
     #expect(try folder.start("m").keys() == Self.keys)
   }
 
-  @Test func `a lossy repair points to the file that a defragmentation has left`() throws {
+  @Test func `a repair uses the file that a defragmentation has left`() throws {
     try folder.run("head -c -32 late.db >m/member/snap/db.tmp.7 && rm m/member/snap/db")
     try folder.flipByteOfLog(of: "m", in: "value of middle")
-    for verb in ["verify", "repair"] {
-      let run = try folder.run("assay \(verb) m")
-      #expect(run.output.contains("First verify with m/member/snap/db.tmp.7 too"), "\(run)")
-    }
-    let report = try folder.run("assay verify m m/member/snap/db.tmp.7").output
-    #expect(!report.contains("First verify with"), "\(report)")
-    try folder.run(
-      String(try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").1)
-    )
+    let report = try folder.run("assay verify m").output
+    #expect(report.contains("m/member/snap/db.tmp.7") && !report.contains("LOSES"), "\(report)")
+    #expect(try folder.run("assay repair m --in-place").status == 1)
     #expect(try folder.start("m").keys() == Self.keys)
   }
 

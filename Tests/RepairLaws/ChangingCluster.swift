@@ -61,6 +61,12 @@ struct ChangingCluster {
     for place in ids.indices { group.crash(place, losingPower: false) }
   }
 
+  /// Appends to the WAL of a member what `--force-new-cluster` does before etcd fails to start.
+  mutating func failToForce(_ place: Int) throws {
+    try group.appendRemovals(of: ids.filter { $0 != ids[place] }, at: place)
+    files = try filesOfMembers()
+  }
+
   /// Returns the name of a member, which is that of its directory.
   static func name(_ place: Int) -> String { "m\(place + 1)" }
 

@@ -53,6 +53,23 @@ struct DamagedFiles {
   /// Whether damage may lie inside a value, where nothing but another file shows it.
   var mayHaveChangedValues: Bool { damages.contains(.flipValue) || damages.contains(.zeroSector) }
 
+  /// Whether a server starts on the files of `m1`, and answers reads.
+  var servesAsItIs: Bool {
+    let moved = files.keys.filter { $0.hasPrefix("m1/") }.map {
+      ("new" + $0.dropFirst(2), readable($0))
+    }
+    let disk = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: moved))
+    return if case .success = Result(catching: { try LedgerServer.lone.serve(disk) }) { true } else
+    { false }
+  }
+
+  /// Leaves the last database of `m1` as the file of a defragmentation, whose rename was undone.
+  mutating func undoDefragmentation() {
+    let last = files["m1/member/snap/db"]
+    rollBack()
+    files["m1/member/snap/db.tmp.123456789"] = last
+  }
+
   /// Returns a file with zeros for its bad sectors; nothing if it is missing.
   func readable(_ path: String) -> [UInt8] {
     var bytes = files[path] ?? []

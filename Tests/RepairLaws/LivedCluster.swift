@@ -94,6 +94,7 @@ struct LivedCluster {
   ///   - isKubernetes: Whether most writes are transactions that compare a revision.
   ///   - endsWithBackup: Whether `last.db` has all writes.
   ///   - keepsBackups: Whether a backup is always made after the first and the second third.
+  ///   - isLong: Whether it has more than 1,000 writes.
   /// - Throws: `Falsified` if the sound member does not serve the ledger's state.
   init(
     _ choices: Choices,
@@ -104,7 +105,8 @@ struct LivedCluster {
     hasTwin: Bool = false,
     isKubernetes: Bool = false,
     endsWithBackup: Bool = false,
-    keepsBackups: Bool = false
+    keepsBackups: Bool = false,
+    isLong: Bool = false
   ) throws {
     (self.choices, self.memberCount, self.past) = (choices, memberCount, past)
     let isPurged = isOld || choices.bool()
@@ -124,7 +126,7 @@ struct LivedCluster {
         group.pass(10_000)
       }
       if phase == 2, past == .firstIsDeposed { try deposeFirst() }
-      try client.write(12...40)
+      for _ in 0..<(isLong ? 10 : 1) { try client.write(isLong ? 35...40 : 12...40) }
       if phase == 2, past != .thirdLags, choices.bool() { break }
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)

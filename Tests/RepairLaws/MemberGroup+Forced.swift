@@ -17,6 +17,11 @@ extension MemberGroup {
     guard let member = members[place] else { return }
     let others = member.cluster.members.map(\.id).filter { $0 != member.id }.sorted()
     crash(place, losingPower: false)
+    try appendRemovals(of: others, at: place)
+  }
+
+  /// Makes that change to the WAL of a member that does not run.
+  func appendRemovals(of others: [UInt64], at place: Int) throws {
     let snapshot = try WAL.validSnapshots("member/wal", in: disks[place]).last ?? WALSnapshot()
     let (log, contents) = try WAL.open("member/wal", after: snapshot, in: disks[place])
     var state = contents.state ?? HardState()

@@ -13,7 +13,8 @@ extension RepairLaws {
   package static func copies(_ traffic: Traffic = .plain, cases: Int = 20) -> Law {
     traffic.law(
       "an export or a backup without a warning has every acknowledged write",
-      cases: cases
+      cases: cases,
+      reaching: ["a copy of a sound member", "a warning or a refusal"]
     ) { choices in
       // Files that have gone back in time look sound by themselves.
       let quiet: [FileDamage] = [.rollBackDatabase, .losePages, .rollBackLog, .dropRecords]
@@ -22,7 +23,7 @@ extension RepairLaws {
       var trial = try lone(choices, traffic, mayBeForced: false, damageCount: count, of: damages)
       trial.sources = []
       // Later rows then look like free pages that came with the backup (losses.md).
-      if trial.cluster.isRestored, !trial.hasLoggedKey, !trial.files.isLogSpared {
+      if trial.cluster.isRestored, !trial.oracle.hasLoggedKey, !trial.files.isLogSpared {
         try choices.discard()
       }
       let disk = InMemoryFileSystem(trial.files.files)
@@ -30,13 +31,14 @@ extension RepairLaws {
         let result = Result { try copy(disk) }
         guard case .success(let pairs?) = result else {
           try choices.hold(!trial.files.damages.isEmpty, "no \(name) of a sound member: \(result)")
-          choices.tally("a warning or a refusal")
+          choices.sometimes("a warning or a refusal")
           continue
         }
         choices.note("the \(name) ends with status 0")
+        choices.sometimes("a copy of a sound member", if: trial.files.damages.isEmpty)
         choices.tally("a copy of a damaged member", if: !trial.files.damages.isEmpty)
-        let served = trial.withoutUnseenDamage(Ledger.State(pairs), [])
-        try trial.checkLosses(of: RepairTrial.Outcome(served: served, losses: [], buckets: [.key]))
+        let served = Ledger.State(pairs)
+        try trial.oracle.check(RepairTrial.Outcome(served: served, losses: [], buckets: [.key]))
       }
     }
   }

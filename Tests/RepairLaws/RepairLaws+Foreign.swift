@@ -10,14 +10,14 @@ extension RepairLaws {
     traffic.law("a repair of a foreign database names every write that it loses", cases: cases) {
       choices in
       let histories = try TwoHistories(choices, traffic)
-      guard let outcome = try histories.trial.repair() else { throw Falsified("refused") }
+      guard let outcome = try histories.trial.requireRepair() else { return }
       let mixed = histories.foreignKeys(mixedInto: outcome)
       choices.tally("the files show the fork", if: histories.isForkShown)
       choices.tally("keys of both histories", if: !mixed.isEmpty)
       if histories.isForkShown { return try histories.checkOneHistory(in: outcome) }
       guard !histories.mayLookContinued else { return }
-      try histories.trial.checkLosses(of: outcome)
-      for key in mixed {
+      try histories.trial.oracle.check(outcome)
+      for key in mixed where !outcome.openClauses.contains("base") {
         try choices.hold(
           outcome.losses.contains { $0.names(key) },
           "\(key.text) is foreign, and not named"
@@ -94,9 +94,10 @@ private struct TwoHistories {
         && write.items.contains { $0.bucket == .key }
     }
     let hasAllRows = trial.cluster.compactRevision == 0 && isDatabaseSpared
-    return trial.beginsWithFirstWrite
+    return trial.oracle.beginsWithFirstWrite
       ? common.count >= 10
-        && (trial.files.isLogSpared && isDatabaseSpared || trial.cluster.compactRevision == 0)
+        && (trial.files.isLogSpared && isDatabaseSpared
+          || trial.cluster.compactRevision == 0 && !trial.files.damages.contains(.cutDatabase))
       : hasAllRows && isKubernetes && common.count >= 25
   }
 
@@ -145,21 +146,17 @@ private struct TwoHistories {
     let ledger = part == .wal ? trial.ledger : other
     let foreign = keys(of: outcome, onlyOf: part == .wal ? .database : .wal).map(\.text)
     try choices.hold(foreign.isEmpty, "\(foreign) are not of the history of \(part)")
-    if part == .wal ? trial.firstLoggedCount != nil : isDatabaseSpared {
+    if part == .wal ? trial.oracle.firstLoggedCount != nil : isDatabaseSpared {
       let buckets: Set<EtcdBucket> = [.key, .lease, .authUsers, .authRoles]
       let wrong = outcome.served.differences(from: ledger.state, in: buckets, withRevisions: true)
       try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) are not as \(part) has them")
     }
     try checkOneHistory(in: outcome)
     guard part == .database else { return }
-    // The entries after the end of the WAL say nothing about the other history.
-    let losses = outcome.losses.filter {
-      $0.subject != .truncatedWrites(after: trial.traces.wholeIndex)
-    }
     for item in outcome.served.differences(from: other.state, in: [.key], withRevisions: false) {
       let write = other.writes[other.lastChange(of: item, within: other.count)]
       try choices.hold(
-        losses.contains { $0.names(item) || trial.declares($0, write) },
+        outcome.losses.contains { $0.names(item) || trial.oracle.declares($0, write) },
         "\(item.text) of the damaged database is wrong, and not named"
       )
     }
@@ -169,11 +166,13 @@ private struct TwoHistories {
   func checkOneHistory(in outcome: RepairTrial.Outcome) throws {
     let mixed = foreignKeys(mixedInto: outcome).map(\.text)
     try choices.hold(mixed.isEmpty, "\(mixed) are served beside keys of the other history")
-    try trial.checkLosses(of: outcome)
+    try trial.oracle.check(outcome)
     guard isDatabaseSpared else { return }
     let buckets: Set<EtcdBucket> = [.key, .lease, .authUsers, .authRoles]
     for item in outcome.served.differences(from: other.state, in: buckets, withRevisions: false)
     where other.state[item] != nil {
+      // With the rows of the WAL's history, a database that differs elsewhere looks only damaged.
+      guard item.bucket == .key || !isWithoutOwnRevision else { continue }
       try choices.hold(
         outcome.losses.contains { $0.names(item) },
         "\(item.text) of the copied database is not kept, and not named"

@@ -15,7 +15,7 @@ extension RepairLaws {
       for peer in ["m2", "m3"] where !arePeersSound { files.apply(.zeroPage, to: peer) }
       var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
       trial.server = .rejoined(cluster.files)
-      try trial.check(mustBeWhole: arePeersSound)
+      try trial.check(mustHaveAll: arePeersSound)
     }
   }
 
@@ -32,7 +32,7 @@ extension RepairLaws {
       trial.server = .rejoined(cluster.files, startsSecond: false)
       // A member that catches up raises its own alarm when it applies a refused put.
       trial.server.buckets.remove(.alarm)
-      try trial.check(mustBeWhole: true)
+      try trial.check(mustHaveAll: true)
     }
   }
 
@@ -45,7 +45,7 @@ extension RepairLaws {
       if choices.bool() { files.apply(choices.element(of: FileDamage.allCases)) }
       let sources = choices.bool() ? [cluster.peers[0]] : []
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      try trial.check(mustBeWhole: files.damages.isEmpty && !sources.isEmpty) {
+      try trial.check(mustHaveAll: files.damages.isEmpty && !sources.isEmpty) {
         $0.goesOnAlone = true
       }
     }
@@ -62,7 +62,7 @@ extension RepairLaws {
       let goesOnAlone = choices.bool()
       if !goesOnAlone { trial.server = .rejoined(cluster.files) }
       trial.server.buckets.remove(.alarm)
-      try trial.check(mustBeWhole: true) { $0.goesOnAlone = goesOnAlone }
+      try trial.check(mustHaveAll: true) { $0.goesOnAlone = goesOnAlone }
     }
   }
 }

@@ -36,8 +36,8 @@ extension RepairLaws {
       guard let run = try SecondLife(on: &files, choices) else { try choices.discard() }
       let sources = cluster.sources.filter { $0.kinship != .twin && choices.chance(1, in: 4) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      guard let outcome = try trial.repair() else { throw Falsified("refused") }
-      if !files.isLogSpared, files.damages != [.removeLog], trial.beginsWithFirstWrite {
+      guard let outcome = try trial.requireRepair() else { return }
+      if !files.isLogSpared, files.damages != [.removeLog], trial.oracle.beginsWithFirstWrite {
         let logged = cluster.ledger.writes[cluster.ledger.count(upTo: traces.wholeIndex)]
         try run.checkNothingChanged(outcome, loggedRevision: logged.revision)
       }
@@ -65,8 +65,8 @@ extension RepairLaws {
         try choices.discard()
       }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      guard trial.firstLoggedCount != nil else { try choices.discard() }
-      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      guard trial.oracle.firstLoggedCount != nil else { try choices.discard() }
+      guard let outcome = try trial.requireRepair() else { return }
       try run.checkEveryKey(outcome, of: trial)
     }
   }
@@ -126,7 +126,7 @@ extension RepairLaws {
       let sources = (older + ["old"]).filter { _ in choices.chance(2, in: 3) }
         .map { LivedCluster.Source(path: $0, kinship: .fork, count: 0) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      guard let outcome = try trial.requireRepair() else { return }
       try run.checkNothingUnnamed(outcome, of: trial)
     }
   }
@@ -170,7 +170,10 @@ extension RepairLaws {
     let trial = try RepairTrial(cluster, files, sources: sources, choices)
     let isConsistent = choices.chance(1, in: 3)
     guard let outcome = try trial.repair({ $0.isConsistent = isConsistent }) else {
-      try choices.hold(isConsistent || !trial.canBeRead, "refused")
+      try choices.hold(
+        isConsistent || !trial.oracle.canBeRead || trial.oracle.mayLeaveChoice,
+        "refused"
+      )
       try choices.discard()
     }
     try run.checkNothingUnnamed(outcome, of: trial)
@@ -184,7 +187,7 @@ extension RepairLaws {
     let plan = try RepairPlanner(disk, runner: SerialRunner()).plan("m1", goal: goal)
     guard case .repair(let steps, _) = plan.verdict else { try choices.discard() }
     choices.note("first repair: \(steps.map(\.action)); loses \(plan.losses.map(\.clause))")
-    _ = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
+    try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
     let written = try disk.storedFiles(in: "new").map { ("m1" + $0.dropFirst(3), $1) }
     files.copyMember(to: "old")
     files.replaceMember(by: Dictionary(uniqueKeysWithValues: written))

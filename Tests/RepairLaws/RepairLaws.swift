@@ -1,7 +1,7 @@
 internal import DataDirRepair
 internal import Findings
 package import PropertyTesting
-internal import RepairAudit
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 
@@ -26,7 +26,7 @@ package enum RepairLaws {
         hasTwin: choices.chance(1, in: 5)
       )
       trial.server = server ?? .lone
-      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
     }
   }
 
@@ -39,7 +39,7 @@ package enum RepairLaws {
         files.apply(choices.weighted([(4, .zeroPage), (1, .losePages), (1, .misdirectPage)]))
       }
       let trial = try RepairTrial(cluster, files, sources: [], choices)
-      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
     }
   }
 
@@ -51,7 +51,7 @@ package enum RepairLaws {
       var files = DamagedFiles(cluster, choices)
       files.spoil(choices.element(of: [.lease, .authUsers, .authRoles]))
       let trial = try RepairTrial(cluster, files, sources: [], choices)
-      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
     }
   }
 
@@ -79,13 +79,15 @@ package enum RepairLaws {
         )
         || kind == "key value" && !hasPeers
       guard let outcome = try trial.repair() else {
-        return try choices.hold(hasPeers && isIndex, "refused")
+        // So does a revision that is too high; such a member of several is replaced.
+        let isMark = isIndex || trial.traces.lastRevision > cluster.ledger.revision
+        return try choices.hold(hasPeers && isMark, "refused")
       }
-      if trial.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
-        let wrong = trial.wrongItems(in: outcome).map(\.text)
+      if trial.oracle.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
+        let wrong = trial.oracle.wrongItems(in: outcome).map(\.text)
         try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
       } else if !mayBeUnseen {
-        try trial.checkLosses(of: outcome)
+        try trial.oracle.check(outcome)
       }
     }
   }
@@ -99,9 +101,9 @@ package enum RepairLaws {
       var files = DamagedFiles(cluster, choices)
       _ = files.flipBit(in: ["authUsers value"])
       let trial = try RepairTrial(cluster, files, sources: [], choices)
-      guard trial.beginsWithFirstWrite else { try choices.discard() }
-      guard let outcome = try trial.repair() else { throw Falsified("refused") }
-      let wrong = trial.wrongItems(in: outcome).map(\.text)
+      guard trial.oracle.beginsWithFirstWrite else { try choices.discard() }
+      guard let outcome = try trial.requireRepair() else { return }
+      let wrong = trial.oracle.wrongItems(in: outcome).map(\.text)
       try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
     }
   }
@@ -114,7 +116,7 @@ package enum RepairLaws {
       var files = DamagedFiles(cluster, choices)
       if choices.chance(1, in: 3) { files.apply(.losePages) }
       choices.steps(1...3) { _ in files.apply(choices.element(of: [.rollBackLog, .dropRecords])) }
-      try RepairTrial(cluster, files, sources: [], choices).check(mustBeWhole: false)
+      try RepairTrial(cluster, files, sources: [], choices).check(mustHaveAll: false)
     }
   }
 
@@ -145,7 +147,7 @@ package enum RepairLaws {
       }
       let sources = cluster.sources.filter { $0.path == "last.db" || choices.bool() }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
     }
   }
 
@@ -174,7 +176,7 @@ package enum RepairLaws {
       }
       let sources = cluster.sources.filter { _ in choices.bool() }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      let outcome = try trial.check(mustBeWhole: files.damages.isEmpty)
+      let outcome = try trial.check(mustHaveAll: files.damages.isEmpty)
       if outcome?.losses.isEmpty == false { try checkConsistent(trial, atLeast: 0) }
     }
   }
@@ -190,18 +192,21 @@ package enum RepairLaws {
       choices.note("back to revision \(revision)")
       guard let outcome = try trial.repair({ $0.moment = .revision(revision) }) else {
         choices.tally("out of reach")
-        return try choices.hold(count < trial.firstLoggedCount ?? .max, "the log leads there")
+        return try choices.hold(
+          count < trial.oracle.firstLoggedCount ?? .max,
+          "the log leads there"
+        )
       }
+      choices.tally("a state that is proven", if: outcome.grade == .earlier)
       // The operator is told if nothing ties the source of the keys to this history.
-      let isUnproven = trial.sources.contains { source in
-        source.kinship != .own
-          && outcome.losses.contains { $0.subject == .unprovenSource(source.path) }
+      let isForeign = trial.sources.contains { $0.kinship != .own }
+      guard outcome.grade != .unproven || !isForeign else {
+        return choices.tally("an unproven source")
       }
-      guard !isUnproven else { return choices.tally("an unproven source") }
-      let wrong = trial.wrongItems(in: outcome, after: count).map(\.text)
+      let wrong = trial.oracle.wrongItems(in: outcome, after: count).map(\.text)
       try choices.hold(wrong.isEmpty, "\(wrong) are not as at revision \(revision)")
       for write in trial.ledger.writes where write.revision > revision {
-        let isDeclared = outcome.losses.contains { trial.declares($0, write) }
+        let isDeclared = outcome.losses.contains { trial.oracle.declares($0, write) }
         try choices.hold(isDeclared, "revision \(write.revision) is not declared")
       }
     }
@@ -215,30 +220,27 @@ package enum RepairLaws {
       let further = choices.element(of: trial.cluster.sources)
       choices.tally("the further source is \(further.kinship)")
       trial.sources.removeAll { $0.path == further.path }
-      let before = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      let before = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
       trial.sources.insert(further, at: choices.int(in: 0...trial.sources.count))
-      let after = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      let after = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
       // If no row is left, any backup may be the one that the member was restored from.
       let isDoubted = after?.losses.contains { $0.subject == .unprovenSource(further.path) } == true
-      if further.kinship == .twin, !isDoubted || trial.traces.lastRevision > 0 {
+      if further.kinship == .twin, after != nil, !isDoubted || trial.traces.lastRevision > 0 {
         try choices.hold(before?.served == after?.served, "a foreign source changes the result")
       }
       guard let before else { return }
-      // If nothing of the member is left, the operator must choose between two histories.
-      if after == nil, !trial.canBeRead,
-        trial.sources.contains(where: { [.fork, .twin].contains($0.kinship) }),
-        trial.sources.contains(where: { $0.kinship == .own })
-      {
-        return
+
+      // `check` has made sure that a refusal leaves the operator a choice.
+      guard let after else {
+        return try choices.hold(trial.oracle.mayLeaveChoice, "refused only with \(further.path)")
       }
-      guard let after else { throw Falsified("refused only with \(further.path)") }
       // What a twin has in common with this history is right only by chance.
       let twins = trial.sources.filter { $0.kinship == .twin }.map(\.path)
       guard
         !before.losses.contains(where: { twins.map { .unprovenSource($0) }.contains($0.subject) })
       else { return }
-      let wrong = Set(trial.wrongItems(in: before))
-      for item in trial.wrongItems(in: after) where !wrong.contains(item) {
+      let wrong = Set(trial.oracle.wrongItems(in: before))
+      for item in trial.oracle.wrongItems(in: after) where !wrong.contains(item) {
         let isNamed = after.losses.contains { $0.names(item) }
         // A result that doubts a whole bucket has it right only by chance.
         let write = trial.ledger.writes[
@@ -246,7 +248,7 @@ package enum RepairLaws {
         ]
         let wasLucky = item.bucket != .key && before.losses.contains { $0.names(item) }
         try choices.hold(
-          isNamed || wasLucky && after.losses.contains { trial.declares($0, write) },
+          isNamed || wasLucky && after.losses.contains { trial.oracle.declares($0, write) },
           "\(item.text) was right without \(further.path), and is not named"
         )
       }
@@ -259,7 +261,8 @@ package enum RepairLaws {
       let trial = try lone(choices, traffic, hasTwin: choices.chance(1, in: 5))
       // Nothing may show that the last whole entry was committed.
       let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
-      let proven = trial.beginsWithFirstWrite || trial.firstLoggedCount != nil ? whole : 0
+      let proven =
+        trial.oracle.beginsWithFirstWrite || trial.oracle.firstLoggedCount != nil ? whole : 0
       try checkConsistent(trial, atLeast: proven)
     }
   }
@@ -269,27 +272,34 @@ package enum RepairLaws {
     let choices = trial.choices
     guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
       return try choices.hold(
-        proven == 0,
+        proven == 0
+          || trial.sources.contains { $0.kinship == .fork } && !trial.oracle.beginsWithFirstWrite,
         "refused, although the log has the first \(proven) writes"
       )
     }
-    // The members are those of today.
-    var past = outcome
-    past.buckets = past.buckets.filter { bucket in
-      bucket == .key
-        || bucket != .members && !outcome.losses.contains { $0.subject == .bucket(bucket) }
+    // Of two histories, the result has one, and the other dissents.
+    try choices.hold(
+      outcome.grade != .unproven || proven == 0 || trial.files.copiedBackup != nil
+        || trial.cluster.isRestored,
+      "--consistent gives a state that is not proven"
+    )
+    guard outcome.grade != .unproven || proven > 0 && trial.files.copiedBackup == nil else {
+      choices.tally("a likely state")
+      choices.tally(
+        "a likely state that never existed",
+        if: trial.oracle.count(ofStateOf: outcome) == nil
+      )
+      return try trial.oracle.check(outcome)
     }
-    let distances = (0...trial.ledger.count).map { trial.wrongItems(in: past, after: $0) }
-    guard let count = distances.lastIndex(where: \.isEmpty) else {
-      let nearest = distances.min { $0.count < $1.count } ?? []
-      throw Falsified("the state never existed; the nearest differs in \(nearest.map(\.text))")
+    guard let count = trial.oracle.count(ofStateOf: outcome) else {
+      throw Falsified("the state never existed")
     }
     let (found, wanted) = (trial.ledger.writes[count], trial.ledger.writes[proven])
     try choices.hold(
       found.revision >= wanted.revision,
       "the state is that of revision \(found.revision), and the log leads to \(wanted.revision)"
     )
-    try trial.checkLosses(of: outcome)
+    try trial.oracle.check(outcome)
   }
 
   /// Draws a member that is alone, its damage, and the sources that are named.

@@ -129,14 +129,15 @@ struct SecondLife {
       if outcome.losses.contains(where: { $0.names(item) }) { continue }
       if unanswered[item]?.contains(kept) == true { continue }
       let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
-      let isDeclared = outcome.losses.contains { trial.declares($0, write) }
+      let isDeclared = outcome.losses.contains { trial.oracle.declares($0, write) }
       let isRight = kept == (writes[item] == nil ? ledger.state[item]?.bytes : seen)
       // Without the first writes, a skipped entry looks like one that was refused, or like a put
       // whose key a range deletion or a revocation has removed before a compaction.
       let mayLookDeleted = kept == nil && (hasCompacted || trial.cluster.compactRevision > 0)
-      let mayLookRefused = trial.couldRefuse || hasAlarm || write.isConditional
+      let mayLookRefused = trial.oracle.couldRefuse || hasAlarm || write.isConditional
       let isHidden =
-        !trial.beginsWithFirstWrite && outcome.losses.isEmpty && (mayLookRefused || mayLookDeleted)
+        !trial.oracle.beginsWithFirstWrite && outcome.losses.isEmpty
+        && (mayLookRefused || mayLookDeleted)
       let isKnown =
         writes[item] != nil || kept != seen || logged.contains(write.index) && !isHidden
       try choices.hold(
@@ -163,7 +164,7 @@ struct SecondLife {
       try choices.hold(
         kept == (writes[item] == nil ? ledger.state : served)[item]?.bytes
           || unanswered[item]?.contains(kept) == true
-          || outcome.losses.contains { $0.names(item) || trial.declares($0, write) },
+          || outcome.losses.contains { $0.names(item) || trial.oracle.declares($0, write) },
         "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
           + "entry \(write.index), at revision \(write.revision)"
       )
@@ -182,7 +183,7 @@ struct SecondLife {
       let write = writes[item] ?? earlier ?? first
       try choices.hold(
         unanswered[item]?.contains(outcome.served[item]?.bytes) == true
-          || outcome.losses.contains { trial.declares($0, write) },
+          || outcome.losses.contains { trial.oracle.declares($0, write) },
         "\(item.text) is \(outcome.served[item] == nil ? "missing" : "back or wrong") and not named"
       )
     }

@@ -14,6 +14,10 @@ struct Traces {
   private(set) var wholeIndex: UInt64 = 0
   /// The entries whose records are not harmed.
   private(set) var entries: Set<UInt64> = []
+  /// Those of them that follow a harmed record.
+  private var entriesAfterDamage: Set<UInt64> = []
+  /// Their bytes.
+  private var data: [UInt64: [UInt8]] = [:]
   /// The greatest index that any record, page or name shows.
   private(set) var lastIndex: UInt64 = 0
   /// The highest commit index, consistent index or snapshot index in the member's files.
@@ -27,7 +31,7 @@ struct Traces {
 
   /// Searches the files.
   init(_ cluster: LivedCluster, _ disk: DamagedFiles, of member: String = "m1") throws {
-    var isWhole = true
+    var (isWhole, followsDamage) = (true, false)
     // A log only grows, so the last version of a segment has all records of the earlier ones.
     let sound = (cluster.earlierFiles + [cluster.files]).reduce(into: [String: [UInt8]]()) {
       $0.merge($1) { $1 }
@@ -41,9 +45,11 @@ struct Traces {
         isWhole = isWhole && isThere
         let index = try Self.index(in: data, kind)
         if kind == .entry, cluster.files[path] != nil { firstIndex = min(firstIndex, index) }
+        if kind == .entry, followsDamage { entriesAfterDamage.insert(index) }
+        followsDamage = !isThere || followsDamage && kind != .entry
         guard isThere else { continue }
         lastIndex = max(lastIndex, index)
-        if kind == .entry { entries.insert(index) }
+        if kind == .entry { (self.data[index], _) = (data, entries.insert(index)) }
         if kind == .state { committedIndex = max(committedIndex, index) }
         if kind == .entry, isWhole { wholeIndex = index }
       }
@@ -74,6 +80,27 @@ struct Traces {
         differing.filter { $0 <= cluster.compactRevision || $0 > lastRevision }
       )
     }
+  }
+
+  /// Returns whether an entry after an index has a key.
+  func mentions(_ key: [UInt8], after index: UInt64) -> Bool {
+    data.contains {
+      $0.key > index && !Self.offsets(of: [UInt8(key.count)] + key, in: $0.value).isEmpty
+    }
+  }
+
+  /// Returns the last entry to which some logs lead from entry 1; 0 if none has that.
+  ///
+  /// A log takes over from another after some entries that both have: the first behind damage has a
+  /// checksum that cannot be tested, and an empty entry is the same in every cluster.
+  static func lastIndex(ofChainIn logs: [Traces]) -> UInt64 {
+    var last = logs.filter { $0.firstIndex == 1 }.map(\.wholeIndex).max() ?? 0
+    while last > 8, let log = logs.first(where: { $0.entries.isSuperset(of: last - 4...last + 1) })
+    {
+      while log.entries.contains(last + 1), !log.entriesAfterDamage.contains(last + 1) { last += 1 }
+      if log.entriesAfterDamage.contains(last + 1) { break }
+    }
+    return last
   }
 
   /// Returns the consistent indexes on all pages of a database.

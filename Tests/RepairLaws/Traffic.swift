@@ -29,9 +29,19 @@ package enum Traffic: Sendable {
   }
 
   /// Returns a law whose statement names this traffic.
-  func law(_ statement: String, cases: Int, _ body: @escaping @Sendable (Choices) throws -> Void)
+  func law(
+    _ statement: String,
+    cases: Int,
+    reaching: [String] = [],
+    _ body: @escaping @Sendable (Choices) throws -> Void
+  )
     -> Law
   {
-    Law(statement + (self == .varied ? ", with varied traffic" : ""), cases: cases, body)
+    Law(
+      statement + (self == .varied ? ", with varied traffic" : ""),
+      cases: cases,
+      reaching: reaching,
+      body
+    )
   }
 }

@@ -37,12 +37,36 @@ struct `repair under damage` {
     try RepairLaws.keptHistory().sample()
   }
 
-  @Test func `the audit names whatever is taken out of a result`() throws {
-    try RepairLaws.audit().sample()
+  @Test func `the proof names whatever is taken out of a result`() throws {
+    try RepairLaws.tamperedResult().sample()
   }
 
-  @Test func `the audit tells entries by their terms, too`() throws {
-    try RepairLaws.auditOfEntries().sample()
+  @Test func `the proof tells entries by their terms, too`() throws {
+    try RepairLaws.overwrittenRun().sample()
+  }
+
+  @Test func `the proof links no WAL to the database of a twin`() throws {
+    try RepairLaws.foreignBase().sample()
+  }
+
+  @Test func `a repair of one damage has the grade that it gives itself`() throws {
+    try RepairLaws.singleDamage().sample()
+  }
+
+  @Test func `a repair after a long life has the grade that it gives itself`() throws {
+    try RepairLaws.longLife().sample()
+  }
+
+  @Test func `a repair keeps or names the writes in the file of a defragmentation`() throws {
+    try RepairLaws.defragmented().sample()
+  }
+
+  @Test func `no write is dropped while an intact chain of entries leads to it`() throws {
+    try RepairLaws.blackout().sample()
+  }
+
+  @Test func `any member that goes on alone is whole only if it has every write`() throws {
+    try RepairLaws.anySurvivor().sample()
   }
 
   @Test func `a repair after a restore or a forced start names every write that it loses`() throws {

@@ -52,7 +52,7 @@ package struct MixedOutage: Sendable, CustomStringConvertible {
       "the backup is copied over the member that was restored from it",
       in: "restored",
       "cp backups/origin.db aged/member/snap/db",
-      repair: "aged",
+      repair: "aged --accept-loss",
       to: "aged"
     ),
     Self(
@@ -66,7 +66,14 @@ package struct MixedOutage: Sendable, CustomStringConvertible {
       "nobody knows which backup was restored",
       in: "restored",
       "rm young/member/snap/db backups/*-late.db",
-      repair: "young backups",
+      repair: "young backups --accept-loss",
+      to: "young"
+    ),
+    Self(
+      "the operator knows which backup was restored",
+      in: "restored",
+      "rm young/member/snap/db",
+      repair: "young backups/origin.db --keep=wal",
       to: "young"
     ),
     Self(

@@ -72,7 +72,8 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone, keep] + Option.moments
+    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone, keep, .clauses]
+      + Option.moments
       + [peerURLs, .logDirectory, .deployment, .unit, .writeOut] + Option.hosts,
     examples: [
       Example("repair demo.etcd", "shows the plan"),

@@ -13,6 +13,8 @@ internal import Unpacking
 extension Option {
   /// `--accept-loss` of the verbs that repair.
   static let acceptRepairLoss = Option.flag("accept-loss", "write it although data may be lost")
+  /// `-v` of these verbs.
+  static let clauses = Option.flag("verbose", shorthand: "v", "also list the clauses of the proof")
 }
 
 /// Shows a planned repair, and carries it out if the command line asks for that.
@@ -24,6 +26,7 @@ struct RepairRun {
   private let isInPlace: Bool
   private let acceptsLoss: Bool
   private let isJSON: Bool
+  private let isVerbose: Bool
   private let output: Output
   /// Carries the plan out instead, if old segments are to stay as `NAME.broken`.
   var cut: LogCut?
@@ -39,6 +42,7 @@ struct RepairRun {
     (self.repair, self.target, self.isInPlace, self.output) = (repair, target, isInPlace, output)
     self.command = command.adding(arguments.text(.logDirectory).map { ["--wal-dir", $0] } ?? [])
     (acceptsLoss, isJSON) = (arguments.has(.acceptRepairLoss), arguments.writeOut == .json)
+    isVerbose = arguments.has(.clauses)
   }
 
   func run() throws -> ExitStatus {
@@ -48,6 +52,7 @@ struct RepairRun {
     }
     let isCarriedOut = repair.outcome == .possible && acceptsLoss && (isInPlace || target != nil)
     for line in isCarriedOut ? repair.resultLines : repair.lines { tell(line) }
+    if isVerbose { repair.clauseLines.forEach(tell) }
     // The plan is shown before the long work begins.
     output.flush()
     let written = try carryOut()
@@ -89,7 +94,7 @@ struct RepairRun {
       if let cut {
         try cut.write(to: target)
       } else {
-        report(try repair.writeCopy(to: target, acceptsLoss: true))
+        try repair.write(to: target, acceptsLoss: true)
       }
       let restore = ShellCommand.restore(target, to: "DIR").adding(["--accept-loss"])
       let use =
@@ -118,20 +123,12 @@ struct RepairRun {
     return target ?? repair.plan.path
   }
 
-  /// Prints the losses that the audit found in the written files, if the plan lacks them.
-  private func report(_ losses: [DataLoss]) {
-    let more = losses.filter { !repair.plan.losses.contains($0) }
-    if !more.isEmpty { output.remark("the audit of the written files names more than the plan:") }
-    for line in more.flatMap(\.lines) { output.remark(line) }
-  }
-
   private func repairInPlace() throws {
     var after = clientLines
     if let cut {
       try cut.repairInPlace()
     } else {
-      let (member, losses) = try repair.replaceMember(acceptsLoss: true)
-      report(losses)
+      let member = try repair.replaceMember(acceptsLoss: true)
       after += repair.quorumLines + member.lines
     }
     for line in ["repaired in place, synced and verified; \(startAdvice)"] + after { tell(line) }

@@ -19,13 +19,13 @@ private func positions(count: Int, by isBefore: (Int, Int) -> Bool) -> [Int] {
   (0..<count).sorted { isBefore($0, $1) || ($0 < $1 && !isBefore($1, $0)) }
 }
 
-extension Array {
+extension RandomAccessCollection where Index == Int {
   /// The first position whose element fulfills a condition that holds for all later ones, too.
   ///
   /// - Complexity: O(log *n*)
   @inlinable
   package func partitioningIndex(where isAfter: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
+    var (low, high) = (startIndex, endIndex)
     while low < high {
       let middle = (low + high) / 2
       if isAfter(self[middle]) { high = middle } else { low = middle + 1 }

@@ -109,7 +109,7 @@ extension Assay {
       }
       for other in others { beginRemoteCheck(other) }
       if let walDirectory, !mayLackLog { try requireLogDirectory(walDirectory) }
-      // The other members may be serving, and must stand still from the plan to the last audit.
+      // The other members may be serving, and must stand still from the plan to the last check.
       let view = FrozenFileSystem(fileSystem)
       var plan = try RepairPlanner(view, runner: ThreadRunner(), progress: progress)
         .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other, check in
@@ -126,7 +126,7 @@ extension Assay {
       }
       return PlannedRepair(
         plan: plan,
-        staleKeys: try plan.staleKeys(),
+        staleKeys: try ChangedKeys(plan).stale(),
         fileSystem: fileSystem,
         progress: progress
       )
@@ -150,7 +150,7 @@ extension Assay {
     let cluster = members.isEmpty ? nil : try compare(members)
     if cluster?.isUndecided == true { return .historiesDiffer }
     // A repair already takes the later writes of others, so only an unchanged member can lack them.
-    guard case .sound = plan.verdict else { return nil }
+    if case .repair = plan.verdict { return nil }
     if let own = cluster?.members.first, let id = plan.report.parts?.wal?.metadata?.nodeID {
       if own.standing == .removed { return .removed(member: id) }
       if own.hasNewLog { return .newLog }
@@ -203,7 +203,7 @@ extension RepairPlan {
   /// Whether the member has no error, and the plan does not choose one of its histories.
   fileprivate var keepsHealthyMember: Bool {
     switch verdict {
-    case .sound: true
+    case .sound, .refused(.undecided): true
     case .repair: report.verdict != .errors && goal.keptHistory == nil
     case .refused: false
     }

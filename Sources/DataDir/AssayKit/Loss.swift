@@ -37,7 +37,7 @@ public struct Loss: Equatable, Sendable {
     switch loss.subject {
     case .revisions(let ranges, _), .unreadableRows(let ranges): revisions = ranges
     case .entries(let range), .cutEntries(let range, _): indexes = range
-    case .entriesAfter(let index), .tornWrites(let index), .truncatedWrites(let index):
+    case .entriesAfter(let index), .tornWrites(let index):
       indexes = min(index, .max - 1) + 1 ... .max
     case _: break
     }

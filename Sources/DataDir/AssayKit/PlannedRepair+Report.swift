@@ -5,6 +5,7 @@ internal import DataDirReading
 internal import DataDirRepair
 package import Findings
 internal import KubernetesObjects
+internal import RepairProof
 internal import SchemaFormat
 
 /// The text and JSON forms of a plan.
@@ -12,7 +13,7 @@ extension PlannedRepair {
   /// The text form, without line ends.
   package var lines: [String] {
     let stale = "before you repair, -w json lists these older keys as staleKeys"
-    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult + exactResult
+    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult
       + otherWays
   }
 
@@ -31,9 +32,12 @@ extension PlannedRepair {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
       return told + plan.losses.condensed.flatMap(\.lines) + outvotedLines
-        + ["result: \(promise.text)"]
+        + (ProofReport(plan).map { [$0.line] } ?? []) + ["result: \(promise.text)"]
     }
   }
+
+  /// The outcome of each clause of the proof, a line each; empty without a repair.
+  package var clauseLines: [String] { ProofReport(plan)?.clauseLines ?? [] }
 
   /// What keeps etcd from serving although the files need no repair; nil if nothing does.
   private var obstacle: String? {
@@ -99,18 +103,12 @@ extension PlannedRepair {
     {
       return []
     }
+    let verb = consistent.grade == .unproven ? "probably had" : "had"
     return [
-      "or, with --consistent: the state that the cluster had at revision \(consistent.revision)",
+      "or, with --consistent: the state that the cluster \(verb) at revision \(consistent.revision)",
       "   prefer it if keys must fit each other, and you can bear this loss:",
     ]
       + consistent.losses.condensed.flatMap(\.lines).map { "   " + $0 }
-  }
-
-  /// The line that offers `exactRevision`; empty if the plan has none.
-  private var exactResult: [String] {
-    guard let revision = plan.consistent?.exactRevision else { return [] }
-    let option = "--revision \(revision)" + (plan.goal.isConsistent ? " instead" : "")
-    return ["or, with \(option): an earlier state, with every version and create_revision right"]
   }
 
   /// Writes the fields of the JSON form into an open object.
@@ -136,6 +134,7 @@ extension PlannedRepair {
       writer.field("revision", promise.revision)
       writer.field("hashKV", promise.hashKV)
     }
+    ProofReport(plan)?.writeField(to: &writer)
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
     if !staleKeys.isEmpty { writer.objects("staleKeys", staleKeys) { $0.fields(ofKey: $1) } }
     if !plan.outvotedKeys.isEmpty {
@@ -150,7 +149,7 @@ extension PlannedRepair {
     writer.key("consistent")
     writer.beginObject()
     writer.field("revision", consistent.revision)
-    if let exact = consistent.exactRevision { writer.field("exactRevision", exact) }
+    writer.field("grade", consistent.grade.rawValue)
     writer.objects("losses", consistent.losses) { writer, loss in loss.writeFields(to: &writer) }
     writer.endObject()
   }
@@ -209,7 +208,7 @@ extension DataLoss {
       writer.field("firstIndex", range.lowerBound)
       writer.field("lastIndex", range.upperBound)
       writer.field("source", path)
-    case .entriesAfter(let index), .truncatedWrites(let index):
+    case .entriesAfter(let index):
       writer.field("firstIndex", index + 1)
     case .revisions(let ranges, _), .unreadableRows(let ranges):
       writer.objects("revisions", ranges) { writer, range in

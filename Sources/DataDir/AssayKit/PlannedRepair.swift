@@ -4,12 +4,12 @@ internal import DataDirReading
 package import DataDirRepair
 package import DataDirWriting
 internal import Environment
-package import Findings
+internal import Findings
 internal import RemoteFiles
 internal import SystemIO
 internal import Unpacking
 
-/// A repair that was planned and audited; nothing is written until it is carried out.
+/// A repair that was planned and checked; nothing is written until it is carried out.
 public struct PlannedRepair: Sendable {
   /// What the plan has come to.
   public enum Outcome: Sendable {
@@ -74,13 +74,8 @@ public struct PlannedRepair: Sendable {
   ///   - acceptsLoss: Whether to write it although ``losesData`` is true.
   /// - Throws: ``AssayError``; the sources are then as they were, and nothing is left behind.
   public func write(to target: String, acceptsLoss: Bool = false) throws(AssayError) {
-    _ = try writeCopy(to: target, acceptsLoss: acceptsLoss)
-  }
-
-  /// Does the same, and returns the losses that the audit has found in the written files.
-  package func writeCopy(to target: String, acceptsLoss: Bool) throws(AssayError) -> [DataLoss] {
     let repair = try repair(acceptsLoss: acceptsLoss)
-    return try writing { try repair.write(to: target) }
+    try writing { try repair.write(to: target) }
   }
 
   /// Exchanges `member` for a repaired one, and keeps the old one as `member.before-repair`.
@@ -91,10 +86,8 @@ public struct PlannedRepair: Sendable {
     _ = try replaceMember(acceptsLoss: acceptsLoss)
   }
 
-  /// Does the same, and returns where everything is and what the audit has found.
-  package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> (
-    member: ReplacedMember, losses: [DataLoss]
-  ) {
+  /// Does the same, and returns where everything is.
+  package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> ReplacedMember {
     let repair = try repair(acceptsLoss: acceptsLoss)
     guard let layout = plan.report.parts?.layout, layout.kind == .dataDir else {
       throw AssayError(description: "\(plan.path): only a data directory is repaired in place")

@@ -1,13 +1,13 @@
 internal import ByteCoding
+internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
+internal import Environment
 package import Findings
 internal import Histories
+internal import ProofReading
 internal import Replay
 internal import SchemaFormat
-
-// Checks a backup, an export or a restore against the report on its source. The result has no WAL,
-// snapshots or free pages, so a later `verify` could not detect a loss that only these show.
 
 extension TargetReport {
   /// The errors that do not follow from others.
@@ -20,17 +20,6 @@ extension TargetReport {
     for error in findings where error.severity == .error && !error.isOne(of: known) {
       throw RestoreError.unverified(path: path, reason: error.problem.title)
     }
-  }
-
-  /// Returns a warning if any file shows an entry after `index`; otherwise nil.
-  func laterEntries(than index: UInt64) -> String? {
-    guard kind == .dataDir else { return nil }
-    let onFreePages = findings.filter { $0.problem == .commitBeyondLog }.compactMap(\.place.index)
-    let shown = marks(isAlone: facts.members.count { !$0.isLearner } <= 1) + onFreePages
-    guard let last = shown.filter({ $0 < WALReport.indexBound }).max(), last > index else {
-      return nil
-    }
-    return "the member had reached entry \(last), and the result ends with entry \(index)"
   }
 }
 
@@ -58,13 +47,7 @@ extension ExportedKeys {
   func doubts(by history: ClusterHistory, at moment: LogMoment, withAllBuckets: Bool) throws
     -> [String]
   {
-    var missing: [String] = []
-    if moment == .end {
-      missing = try history.missing(after: index ?? 0, revision: revision)
-      if missing.isEmpty, let index {
-        missing = history.sources.compactMap { $0.report?.laterEntries(than: index) }
-      }
-    }
+    let missing = moment == .end ? try history.missing(after: index ?? 0, revision: revision) : []
     let errors = try history.sources.compactMap { source in
       let isRead = databasePath != nil && databasePath == source.layout.database?.path
       return try source.report?.findings.first { finding in
@@ -82,6 +65,21 @@ extension ExportedKeys {
     }
     let differences = databasePath == nil ? [] : history.differences
     return errors + differences + missing.map { "writes may be missing: \($0)" }
+  }
+
+  /// Checks that they are the last state of the sources.
+  func proof(in history: ClusterHistory) throws -> CopyProof {
+    let base = try databasePath.flatMap { path in
+      try history.sources.first { $0.layout.database?.path == path }
+        ?? Witnesses(
+          try Verifier(history.files, runner: SerialRunner(), progress: history.progress).verify(
+            path
+          ),
+          on: history.files,
+          progress: history.progress
+        )
+    }
+    return try CopyProof(of: base, through: index ?? 0, in: history.sources)
   }
 }
 

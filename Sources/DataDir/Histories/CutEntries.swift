@@ -18,7 +18,7 @@ package struct CutEntries {
   /// Raft indexes, from the first missing entry to the commit index.
   package let indexes: ClosedRange<UInt64>
   /// The last write to each key, among the WAL entries that can still be read.
-  package let lastWrites: [[UInt8]: WitnessWrite]
+  package let lastWrites: [[UInt8]: HashedWrite]
   /// All readable entries at ``path``.
   package let log: LogWitnesses
 
@@ -66,7 +66,7 @@ package struct CutEntries {
       $0.index >= first && !$0.isWide && ($0.index <= commit || log.term(at: $0.index) == term)
     }
     let last = Dictionary(writes.map { ($0.content.key, $0) }) { $1 }
-    var named: [[UInt8]: WitnessWrite] = [:]
+    var named: [[UInt8]: HashedWrite] = [:]
     try walk.forEachWrittenKey { key in
       if let write = last[WrittenContent(key: key).key] { named[key.array()] = write }
     }
@@ -79,7 +79,7 @@ package struct CutEntries {
   ///   - served: The newest row of each key that exists.
   ///   - later: The log that has gone on without these entries.
   /// - Returns: The keys, in no order.
-  package func keys(lackedBy served: [UInt64: WitnessRow], after later: LogWitnesses) -> [[UInt8]] {
+  package func keys(lackedBy served: [UInt64: HashedRow], after later: LogWitnesses) -> [[UInt8]] {
     let own = Set(log.writes.filter { indexes.contains($0.index) }.map(\.content))
     let puts = later.writes.filter { $0.index >= indexes.lowerBound && $0.kind == .put }
     let newer = Set(puts.map(\.content)).subtracting(own)

@@ -39,7 +39,7 @@ package struct Divergence: Sendable {
   }
 
   /// The foreign rows, in order; at least one.
-  private let rows: [WitnessRow]
+  private let rows: [HashedRow]
   /// Why they are foreign.
   package let proof: Proof
 

@@ -8,9 +8,9 @@ struct ForeignRowSearch {
   private let member: Witnesses
   private let log: LogWitnesses
   /// The rows that count, with tombstones.
-  private let rows: [WitnessRow]
+  private let rows: [HashedRow]
   /// The put rows that can be compared with the WAL, and whether each has a matching entry.
-  private let puts: [(row: WitnessRow, isLogged: Bool)]
+  private let puts: [(row: HashedRow, isLogged: Bool)]
   /// The rows that are tied to their entries.
   private let chain: [Ties.Tie]
   /// The same without the first ones, which may be older rows whose values were written again.
@@ -64,7 +64,6 @@ struct ForeignRowSearch {
       hasSharedRow: firstShared != nil,
       endsInLog: endsInLog,
       sharedRevision: endsInLog ? 0 : ties.first?.revision ?? 0,
-      lastSharedIndex: UInt64(chain.last { $0.revision < fork }?.entry ?? 0),
       forkRevision: fork,
       lastForeignRevision: foreign.last ?? 0,
       possibleFork: possibleFork
@@ -88,7 +87,7 @@ struct ForeignRowSearch {
   }
 
   /// Returns the rows that no entry writes, among revisions of which the WAL has every entry.
-  func rowsAtLoggedRevisions(_ replay: Divergence.Replay) -> [WitnessRow] {
+  func rowsAtLoggedRevisions(_ replay: Divergence.Replay) -> [HashedRow] {
     guard let logged = loggedRevisions(replayed: replay.end) else { return [] }
     let later = puts.drop { $0.row.sum.main < logged.lowerBound }
     let found = later.filter { !$0.isLogged && logged.contains($0.row.sum.main) }.map(\.row)
@@ -110,7 +109,7 @@ struct ForeignRowSearch {
   }
 
   /// Whether a row of a whole tree has neither key nor value of any entry that can have made it.
-  private func isUnlikeItsEntries(_ row: WitnessRow, _ replay: Divergence.Replay) -> Bool {
+  private func isUnlikeItsEntries(_ row: HashedRow, _ replay: Divergence.Replay) -> Bool {
     guard isWhole, row.isReached, !replay.hasSurplus, log.droppedByForce.isEmpty,
       log.runs.last?.contains(applied) == true,
       !log.writes.contains(where: { $0.content.value == row.content.value })
@@ -172,7 +171,7 @@ struct ForeignRowSearch {
   }
 
   /// Whether a write is a committed put that no known alarm has refused.
-  private func mayCount(_ write: WitnessWrite) -> Bool {
+  private func mayCount(_ write: HashedWrite) -> Bool {
     write.kind == .put && log.committed.contains(write.index) && !log.hasAlarm(at: write.index)
       && !hasOldAlarm
   }
@@ -194,10 +193,10 @@ struct ForeignRowSearch {
   }
 
   /// Returns the rows that contradict the revisions with which transactions have compared keys.
-  func rowsAtComparedRevisions() -> [WitnessRow] {
+  func rowsAtComparedRevisions() -> [HashedRow] {
     let newest = Dictionary(rows.lazy.filter(\.isReached).map { ($0.content.key, $0) }) { $1 }
     let (compacted, last) = (member.compactRevision, rows.last?.sum.main ?? 0)
-    var (found, matches) = ([Revision: WitnessRow](), [Int64]())
+    var (found, matches) = ([Revision: HashedRow](), [Int64]())
     for (key, revision) in log.runs.flatMap(comparisons) where revision <= last {
       let there = rows[rows.partitioningIndex { $0.sum.main >= revision }...]
         .prefix { $0.sum.main == revision }
@@ -220,7 +219,7 @@ struct ForeignRowSearch {
   /// Returns rows whose `create_revision` the WAL covers, although it never writes their keys.
   ///
   /// A `create_revision` outlasts every compaction. One such key may be a flipped bit.
-  func rowsCreatedInPlaceOfPuts() -> [WitnessRow] {
+  func rowsCreatedInPlaceOfPuts() -> [HashedRow] {
     guard isWhole, log.isFounding, log.droppedByForce.isEmpty, let run = log.runs.first else {
       return []
     }
@@ -234,7 +233,7 @@ struct ForeignRowSearch {
   }
 
   /// Returns the last rows if they stand in the place of applied puts, and no lost write explains that.
-  func rowsInPlaceOfPuts() -> [WitnessRow] {
+  func rowsInPlaceOfPuts() -> [HashedRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
     guard !tail.isEmpty else { return [] }
     if tail.count < puts.count {
@@ -253,7 +252,7 @@ struct ForeignRowSearch {
   }
 
   /// Returns the last rows if writes of a later term have replaced their entries in the WAL.
-  func rowsOfOverwrittenEntries() -> [WitnessRow] {
+  func rowsOfOverwrittenEntries() -> [HashedRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
     guard let first = member.damage.firstSkippedIndex, firstShared != nil,
       tail.count < puts.count, log.writes.contains(where: { $0.index >= first })

@@ -38,7 +38,7 @@ extension Kinship {
   }
 
   /// Whether a member without a WAL and another source have values that no flipped bit explains.
-  private static func isOtherWrite(_ rows: (source: Witnesses, row: WitnessRow)...) throws -> Bool {
+  private static func isOtherWrite(_ rows: (source: Witnesses, row: HashedRow)...) throws -> Bool {
     guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),
       try rows.contains(where: {
         try $0.source.layout.kind == .dataDir && $0.source.log().entries.isEmpty
@@ -54,7 +54,7 @@ extension Kinship {
   /// and leaves their key or their value.
   static func compareRows(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
     var rest = try other.rows().rows[...]
-    var pairs: [(left: WitnessRow, right: WitnessRow, sameCount: Int, shared: Int64?)] = []
+    var pairs: [(left: HashedRow, right: HashedRow, sameCount: Int, shared: Int64?)] = []
     var (sameCount, shared) = (0, Int64?.none)
     for row in try one.rows().rows where row.isIntact {
       rest = rest.drop { $0.revision < row.revision }
@@ -129,7 +129,7 @@ extension Kinship {
     guard let kept = rows[1].last(where: { $0.sum.main <= end }), !kept.isTombstone else {
       return nil
     }
-    let isOfKey = { (row: WitnessRow) in row.numbers.createRevision == kept.numbers.createRevision }
+    let isOfKey = { (row: HashedRow) in row.numbers.createRevision == kept.numbers.createRevision }
     let later = rows[0].filter { $0.revision > kept.revision }
     return rows[0].contains(where: isOfKey) && (later.count > 1 || later.contains(where: isOfKey))
       ? revision : nil

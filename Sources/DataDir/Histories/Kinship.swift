@@ -336,8 +336,8 @@ package struct Kinship: Equatable, Sendable {
   /// With `follow`, no entry is missing between the rows and the writes. The first write to a key
   /// then counts as a mismatch also if it expects a revision after the last row.
   private static func lastExpected(
-    of rows: [WitnessRow],
-    _ writes: ArraySlice<WitnessWrite>,
+    of rows: [HashedRow],
+    _ writes: ArraySlice<HashedWrite>,
     follow: Bool
   ) -> Int64? {
     let last = follow ? .max : rows.last?.sum.main ?? 1

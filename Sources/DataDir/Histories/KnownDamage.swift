@@ -48,8 +48,6 @@ package struct KnownDamage: Sendable {
   private(set) var revisions: Set<Revision> = []
   /// Whether `verify` has found any row to be wrong.
   package var hasWrongRows: Bool { !revisions.isEmpty }
-  /// Whether etcd would have answered clients from wrong data, if it has run on this database.
-  package var mayHaveMisled: Bool { isDamaged || hasDatabaseError }
   private var hasDatabaseError = false
   /// The compact revision of a database without damage that no replay has checked; otherwise nil.
   private(set) var uncheckedCompactRevision: Int64?

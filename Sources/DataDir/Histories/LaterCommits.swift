@@ -1,4 +1,4 @@
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
@@ -39,7 +39,7 @@ package struct LaterCommits: Sendable {
   /// The cluster has committed at least the entries up to this index.
   package let index: UInt64
   /// The rows of the later entries that the pages of the database still have, in order.
-  package let rows: [WitnessRow]
+  package let rows: [HashedRow]
 
   /// Hashes of the keys of ``rows``.
   package var keys: Set<UInt64> { Set(rows.map(\.content.key)) }
@@ -117,7 +117,7 @@ package struct LaterCommits: Sendable {
   }
 
   /// Returns the rows that neither the database of `end` has, nor its entries can make.
-  private static func rows(of member: Witnesses, after end: End) throws -> [WitnessRow] {
+  private static func rows(of member: Witnesses, after end: End) throws -> [HashedRow] {
     let orphans = member.report?.parts?.backend?.newerOrphans.map(\.page) ?? []
     let all = try member.isDamaged ? member.rows().rows : member.rows(on: orphans)
     let revisions = Set(all.lazy.map(\.sum.main).filter { $0 >= end.revision })

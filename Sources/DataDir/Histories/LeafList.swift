@@ -1,3 +1,4 @@
+internal import DataDirCheck
 internal import SchemaFormat
 
 /// Collects the leaves whose rows are in ascending order.
@@ -21,7 +22,7 @@ struct LeafList {
   private var previous = RowWitnesses.start
 
   /// Takes the next row.
-  mutating func take(_ row: WitnessRow?, at position: Int, _ place: WitnessPages.Place) {
+  mutating func take(_ row: HashedRow?, at position: Int, _ place: WitnessPages.Place) {
     guard let row, case let page = place.page ?? 0 else { return }
     defer { previous = row.revision }
     if all.last?.page != page {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 
 /// A leader that was cut off keeps entries that were never committed, and that its successor overwrites.
 ///

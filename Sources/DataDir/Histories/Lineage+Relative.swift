@@ -1,6 +1,6 @@
 internal import DataDirCheck
 internal import DataDirReading
-package import SchemaFormat
+internal import SchemaFormat
 
 /// What a repair may take from a source, and why.
 extension Lineage.Relative {
@@ -25,11 +25,6 @@ extension Lineage.Relative {
   /// Whether its whole database may be of this WAL, although only its earlier rows are proven.
   package var mayBeWhole: Bool {
     if case .rows = use { kinship.sharesLog } else { false }
-  }
-
-  /// Whether this backup is used in full, although the WAL proves only part of it.
-  package var isTiedBackup: Bool {
-    isAdopted && kinship.witness == .loggedRows && source.layout.kind != .dataDir
   }
 
   /// Returns whether this is an undamaged backup that ends before the member's WAL starts.
@@ -64,12 +59,6 @@ extension Lineage.Relative {
     }
   }
 
-  /// Whether its rows after ``lastRevision`` may be of this history.
-  package var mayHaveLaterRows: Bool {
-    if case .otherRow = kinship.witness { return false }
-    return use == .origin(isProven: false) || lastRevision > 0
-  }
-
   /// The revision of its database; one more if its WAL has later writes.
   private var reachedRevision: Int64 {
     (source.report?.facts.revision ?? 0) &+ (hasPendingWrites ? 1 : 0)
@@ -101,16 +90,6 @@ extension Lineage.Relative {
     return try source.isSound()
   }
 
-  /// Returns whether this may be a newer backup that differs only in leases, users or roles.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func mayHaveLaterBuckets(than own: Witnesses) throws -> Bool {
-    try use == .origin(isProven: false) && kinship.hasWeakMatch && own.report?.verdict != .errors
-      && source.revision() == own.revision()
-      && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
-      && OriginBuckets(source).fit(own) != .consistent
-  }
-
   /// Returns whether it may go on from the member's rows, after a restore with `--bump-revision`.
   ///
   /// Such a restore begins the indexes again, so they do not show that it is the later one.
@@ -119,23 +98,6 @@ extension Lineage.Relative {
   package func isBumped(since own: Witnesses, beyond revision: Int64) throws -> Bool {
     guard case .rows = use, kinship.kind == .same else { return false }
     return try source.lastRowRevision() > revision && source.isBumped(since: own, needsProof: true)
-  }
-
-  /// Returns whether a backup seems to have forked, although the member's WAL writes its later rows.
-  ///
-  /// The member's database has then lost these rows, and etcd has used their revisions again.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func hasLostRows(of own: Witnesses) throws -> Bool {
-    guard kinship.kind == .forked, case .otherRow = kinship.witness, rivalPath == nil,
-      source.layout.isSealable, let applied = source.consistentIndex, try source.isSound()
-    else { return false }
-    let writes = try own.log().writes.filter { $0.index <= applied }
-    let later = try source.rows().rows.filter { $0.sum.main > lastRevision && !$0.isTombstone }
-    let kept = Set(try own.rows().rows.lazy.map(\.content))
-    // One row may be a value that both histories have written.
-    return later.count { !kept.contains($0.content) } > 1
-      && Set(writes.lazy.map(\.content)).isSuperset(of: later.lazy.map(\.content))
   }
 
   /// Whether its WAL has an entry of the first source.
@@ -177,15 +139,6 @@ extension Lineage.Relative {
     }
     let writes = log.writes.filter { $0.index >= first && !log.droppedByForce.holds($0.index) }
     return Set(keys + writes.map(\.content.key))
-  }
-
-  /// Returns the buckets besides `key` that its entries have changed after the fork.
-  ///
-  /// - Throws: `FileError` if its WAL cannot be read.
-  package func bucketsAfterFork() throws -> [EtcdBucket] {
-    guard case .otherEntry(let first) = kinship.witness else { return [] }
-    let log = try source.log()
-    return log.buckets { $0 >= first && !log.droppedByForce.holds($0) }.filter { $0 != .alarm }
   }
 
   /// Why the source cannot be used in full, as part of a sentence; nil if it can.

@@ -177,7 +177,7 @@ package struct Lineage: Sendable {
     var first = end
     let revisions = Set((rows + theirs).lazy.map(\.sum.main))
     while first > own.compactRevision, revisions.contains(first) { first -= 1 }
-    var live: [UInt64: WitnessRow] = [:]
+    var live: [UInt64: HashedRow] = [:]
     for row in rows where row.sum.main <= end && (row.isReached || row.isTombstone) {
       live[row.content.key] = row
     }

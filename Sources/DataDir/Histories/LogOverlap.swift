@@ -13,8 +13,6 @@ package struct LogOverlap: Sendable {
   package let endsInLog: Bool
   /// A revision up to which database and WAL have one history; 0 if none is known.
   package let sharedRevision: Int64
-  /// The last entry that is known to lie before the fork; 0 for none.
-  package let lastSharedIndex: UInt64
   /// The revision of the first foreign row after a shared one; 0 for none.
   package let forkRevision: Int64
   /// The revision of the last foreign row; 0 for none.
@@ -24,9 +22,4 @@ package struct LogOverlap: Sendable {
 
   /// Whether the database has a put that the WAL lacks.
   package var hasForeignRow: Bool { lastForeignRevision > 0 }
-
-  /// Returns whether the row comes from a WAL entry that etcd applied after the foreign rows.
-  package func wasAppliedLater(_ row: WitnessRow) -> Bool {
-    endsInLog && row.sum.main > lastForeignRevision
-  }
 }

@@ -1,76 +1,18 @@
 internal import ByteCoding
-internal import DataDirCheck
-internal import DataDirReading
-internal import Environment
+package import DataDirCheck
+package import DataDirReading
+package import Environment
 internal import EtcdMessages
 internal import ProtoWire
 package import SchemaFormat
 internal import WALFormat
 
-/// A write that an entry asks for; a transaction asks for those of both its branches.
-package struct WitnessWrite: BitwiseCopyable, Sendable {
-  /// What it does.
-  package enum Kind: UInt8, BitwiseCopyable, Sendable {
-    /// Writes key, value and lease.
-    case put
-    /// Writes a key and keeps its value or lease, so that the entry does not show the row.
-    case update
-    /// Deletes one key.
-    case deletion
-    /// Deletes a range of keys.
-    case range
-    /// Deletes the keys of a lease.
-    case revocation
-  }
-
-  /// Index of the entry.
-  package let index: UInt64
-  /// The key and, of a put, the value.
-  package let content: WrittenContent
-  /// What the write depends on, besides users and alarms.
-  let condition: WriteCondition
-  /// What it does.
-  package let kind: Kind
-  /// The lease that it gives its key, or that it revokes; 0 for none.
-  package let lease: Int64
-
-  /// Whether it takes effect, unless a user or an alarm forbids it; nil if that is not known.
-  ///
-  /// - Parameter revision: The `mod_revision` of its key before it; 0 if there is no such key.
-  /// - Returns: The outcome.
-  package func succeeds(at revision: Int64) -> Bool? {
-    if let expected = condition.modRevision, expected != revision { return false }
-    return condition == .unknown || condition == .branching || lease != 0 || kind == .update
-      ? nil : true
-  }
-
-  /// Whether it deletes keys that it does not name.
-  package var isWide: Bool { kind == .range || kind == .revocation }
-
-  /// The `mod_revision` that it expects of its key; nil for none.
-  package var expectedRevision: Int64? { condition.modRevision }
-}
-
 /// The entries of a log whose checksum is right, also behind damage, without their bytes.
 package struct LogWitnesses: Sendable {
-  /// An entry.
-  package struct Entry: BitwiseCopyable, Sendable {
-    /// Raft index.
-    package var index: UInt64
-    /// Raft term.
-    package var term: UInt64
-    /// Hash of its data, of 48 bits; 0 without data, and for the entries with which each founder begins.
-    package var hash: UInt64
-    /// Whether it has a request, whose id no other entry of any cluster has.
-    var isUnique: Bool
-    /// Whether it is a put that only an alarm or a missing permission can refuse.
-    package var isCertainPut = false
-  }
-
   /// The entries in the order of their indexes.
-  package internal(set) var entries: [Entry] = []
+  package internal(set) var entries: [HashedEntry] = []
   /// Their writes in the same order.
-  package internal(set) var writes: [WitnessWrite] = []
+  package internal(set) var writes: [HashedWrite] = []
   /// The ranges that they delete, in the same order.
   var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
   /// The leases that they grant, in the same order.
@@ -119,7 +61,7 @@ package struct LogWitnesses: Sendable {
   /// A server saves a hard state before its first snapshot, and a restore writes entries first.
   package internal(set) var repairIndex: UInt64?
   /// The last entry that this repair has copied from the old log of a lone voter; otherwise nil.
-  var lastCopiedIndex: UInt64?
+  package internal(set) var lastCopiedIndex: UInt64?
 
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
@@ -137,9 +79,9 @@ package struct LogWitnesses: Sendable {
   /// Reads a log.
   ///
   /// - Complexity: O(*n*) in its bytes; keeps 32 bytes for each entry, and 40 for each write
-  init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
+  package init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
     var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
-    var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
+    var (all, firstWrites, allWrites) = ([HashedEntry](), [Int](), [HashedWrite]())
     _ = try walk?.forEach(progress: progress) { _, step, window in
       if case .damage = step {
         valid.takeDamage()
@@ -206,7 +148,7 @@ package struct LogWitnesses: Sendable {
     noteCommit(commit, after: valid.baseIndex)
   }
 
-  private mutating func noteDamage(after last: Entry, commit: UInt64) {
+  private mutating func noteDamage(after last: HashedEntry, commit: UInt64) {
     guard last.index > commit, last.index < .max,
       beforeDamage.last?.indexes.upperBound != last.index + 1
     else { return }
@@ -227,15 +169,15 @@ package struct LogWitnesses: Sendable {
   /// Adds the writes of dropped entries, up to the first index that has another write now.
   private mutating func takeDropped(
     _ pieces: [ValidEntries.Piece],
-    writesAt: (Range<Int>) -> ArraySlice<WitnessWrite>
+    writesAt: (Range<Int>) -> ArraySlice<HashedWrite>
   ) {
-    var added: [WitnessWrite] = []
+    var added: [HashedWrite] = []
     for piece in pieces {
       let first = piece.firstIndex
       let end = writes[writes.partitioningIndex { $0.index >= first }...].first?.index ?? .max
       guard end > first, term(at: first) != nil, added.last?.index ?? 0 < first else { continue }
       added += writesAt(piece.ordinals).filter { $0.index < end && term(at: $0.index) != nil }.map {
-        WitnessWrite(
+        HashedWrite(
           index: $0.index,
           content: $0.content,
           condition: $0.condition == .branching ? .branching : .unknown,
@@ -260,13 +202,11 @@ package struct LogWitnesses: Sendable {
     authChanges = authChanges.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
   }
 
-  private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [WitnessWrite])
-    -> Entry
+  private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [HashedWrite])
+    -> HashedEntry
   {
-    let isUnique = entry.type == .normal && data.byteCount > 0
-    let hash = entry.term > 1 && data.byteCount > 0 ? data.xxh64 >> 16 | 1 : 0
-    var found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
-    guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
+    var found = HashedEntry(entry, data)
+    guard found.isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
     if field == 2, !hasV2Writes {
       hasV2Writes = EntryPayload(forV2Store: entry, data)?.isV2Write == true
     }
@@ -281,7 +221,7 @@ package struct LogWitnesses: Sendable {
     var condition = field == 6 ? WriteCondition(ofTransactionIn: data) : .always
     LoggedWrite.visit(data) { write in
       var (key, kind, content, lease) = (
-        0..<0, WitnessWrite.Kind.put, WrittenContent?.none, 0 as Int64
+        0..<0, HashedWrite.Kind.put, WrittenContent?.none, 0 as Int64
       )
       switch write {
       case .put(let name, let value, let id):
@@ -299,7 +239,7 @@ package struct LogWitnesses: Sendable {
         if field == 9, case .leaseRevoke(let revoke) = Self.request(in: data) { lease = revoke.id }
       }
       writes.append(
-        WitnessWrite(
+        HashedWrite(
           index: entry.index,
           content: content ?? WrittenContent(key: data.extracting(key)),
           condition: condition,
@@ -380,7 +320,7 @@ package struct LogWitnesses: Sendable {
   }
 
   /// Returns the entry at an index; nil if the log lacks it.
-  package func entry(at index: UInt64) -> Entry? {
+  package func entry(at index: UInt64) -> HashedEntry? {
     let place = entries.partitioningIndex { $0.index >= index }
     return place < entries.count && entries[place].index == index ? entries[place] : nil
   }

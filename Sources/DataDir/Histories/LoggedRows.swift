@@ -39,7 +39,7 @@ struct LoggedRows {
   /// Compares the rows of a tree with the writes up to its consistent index.
   ///
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ rows: [WitnessRow], _ log: LogWitnesses, applied: UInt64, compacted: Int64) {
+  init(_ rows: [HashedRow], _ log: LogWitnesses, applied: UInt64, compacted: Int64) {
     let writes = log.writes.prefix { $0.index <= applied }
     let contents = Set(rows.lazy.map(\.content))
     let stored = writes.indices.filter {
@@ -73,9 +73,9 @@ struct LoggedRows {
 
   /// Matches the rows, the newest first, with ever earlier writes.
   private mutating func countOrdered(
-    _ rows: some Sequence<WitnessRow>,
+    _ rows: some Sequence<HashedRow>,
     _ places: [WrittenContent: [Int]],
-    _ writes: ArraySlice<WitnessWrite>
+    _ writes: ArraySlice<HashedWrite>
   ) {
     var (adjacent, end) = (Set<WrittenContent>(), Int.max)
     let keys = Dictionary(
@@ -101,8 +101,8 @@ struct LoggedRows {
   }
 
   /// Returns the missing puts if the database has applied no entry after some writes.
-  private static func missingLastPuts(of writes: ArraySlice<WitnessWrite>, in rows: [WitnessRow])
-    -> [WitnessWrite]
+  private static func missingLastPuts(of writes: ArraySlice<HashedWrite>, in rows: [HashedRow])
+    -> [HashedWrite]
   {
     let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
     let hasRevocation = writes.contains { $0.kind == .revocation }
@@ -123,10 +123,10 @@ struct LoggedRows {
   ///
   /// A put without a row is not missing if its key has a later row that a compaction kept instead.
   private static func missingPuts(
-    of writes: [WitnessWrite],
-    in rows: [WitnessRow],
+    of writes: [HashedWrite],
+    in rows: [HashedRow],
     replacedIn compacted: Range<Int64>
-  ) -> [WitnessWrite] {
+  ) -> [HashedWrite] {
     let newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
     let replaced = Set(rows.lazy.filter { compacted.contains($0.sum.main - 1) }.map(\.content.key))
     return writes.filter { write in

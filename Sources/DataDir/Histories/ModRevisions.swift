@@ -1,4 +1,4 @@
-internal import DataDirCheck
+package import DataDirCheck
 
 /// The `mod_revision` of each key while writes are applied, as far as their outcomes are certain.
 package struct ModRevisions {
@@ -10,7 +10,7 @@ package struct ModRevisions {
   private var lastIndex: UInt64 = 0
 
   /// Begins with the rows of a database at a revision.
-  package init(_ rows: [WitnessRow], at revision: Int64) {
+  package init(_ rows: [HashedRow], at revision: Int64) {
     self.revision = revision
     for row in rows where row.isReached {
       set(row.content.key, to: row.isTombstone ? nil : row.sum.main, lease: row.lease)
@@ -29,7 +29,7 @@ package struct ModRevisions {
   /// Evaluates the comparison of a write, and applies the write if that succeeds.
   ///
   /// - Returns: Whether it succeeded; nil if that is unknown.
-  package mutating func take(_ write: WitnessWrite) -> Bool? {
+  package mutating func take(_ write: HashedWrite) -> Bool? {
     guard let expected = write.expectedRevision else {
       let isCertain = write.condition == .always
       apply(write, isCertain: isCertain)
@@ -41,7 +41,7 @@ package struct ModRevisions {
   }
 
   /// Applies a write that is certain to take effect, or else forgets what it may change.
-  mutating func apply(_ write: WitnessWrite, isCertain: Bool) {
+  mutating func apply(_ write: HashedWrite, isCertain: Bool) {
     let key = write.content.key
     guard isCertain, write.kind != .range else { return (revision, keys[key]) = (nil, (nil, 0)) }
     let isPut = write.kind == .put || write.kind == .update

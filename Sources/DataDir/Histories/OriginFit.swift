@@ -88,7 +88,7 @@ package struct OriginFit: Sendable {
   /// Returns the round number that explains the first revision which the writes cannot have made.
   ///
   /// After a write whose outcome is open, the bump cannot be calculated. Operators choose round ones.
-  private static func roundBump(of writes: [WitnessWrite], after revision: Int64)
+  private static func roundBump(of writes: [HashedWrite], after revision: Int64)
     -> Int64?
   {
     let (count, unit) = (Int64(writes.count), Int64(1_000_000))
@@ -102,8 +102,8 @@ package struct OriginFit: Sendable {
   }
 
   private init(
-    _ writes: [WitnessWrite],
-    on rows: [WitnessRow],
+    _ writes: [HashedWrite],
+    on rows: [HashedRow],
     at start: Int64,
     bump: Int64
   ) {

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import EtcdMessages
 internal import SchemaFormat
 
@@ -28,7 +28,7 @@ package struct PendingWrites {
   ///   - writes: The writes after the last entry that the database has applied, in order.
   ///   - revision: The revision of the database.
   ///   - rows: Later rows that any page has.
-  package init(_ writes: [WitnessWrite], after revision: Int64, rows: [WitnessRow]) {
+  package init(_ writes: [HashedWrite], after revision: Int64, rows: [HashedRow]) {
     var (count, index) = (Int64(0), UInt64?.none)
     for write in writes {
       if write.index != index { (count, index) = (count + 1, write.index) }
@@ -57,7 +57,7 @@ package struct PendingWrites {
   ///   - row: The row.
   ///   - isExact: Whether its value must be that of an entry; otherwise it may be damaged.
   /// - Returns: false if the log ends before its entry, or is not the log that has made it.
-  package func canMake(_ row: WitnessRow, isExact: Bool) -> Bool {
+  package func canMake(_ row: HashedRow, isExact: Bool) -> Bool {
     guard row.sum.main <= lastRevision else { return false }
     let key = row.content.key
     // Damage leaves the key or the value of a put.

@@ -1,3 +1,4 @@
+package import DataDirCheck
 package import SchemaFormat
 
 /// The last put or deletion of a key.

@@ -1,11 +1,11 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 package import SchemaFormat
 
 /// Revisions between two rows, in which only a compaction can have hidden further rows.
 package struct RowSpan: Hashable, Sendable {
   /// The two rows.
-  var range: ClosedRange<Revision>
+  package var range: ClosedRange<Revision>
   /// That compaction was at this revision at most; `.max` if nothing shows it.
   var compacted: Int64
 
@@ -28,11 +28,11 @@ package struct RowSpan: Hashable, Sendable {
 /// sound tree, prove that there was none between them, unless a compaction has removed it.
 package struct RowWitnesses: Sendable {
   /// The rows in revision order; rows with the same revision differ in their bytes.
-  package private(set) var rows: [WitnessRow] = []
+  package private(set) var rows: [HashedRow] = []
   /// The parts of the current tree that can be read without a break, in order.
   package private(set) var shown: [ClosedRange<Revision>] = []
   /// Spans in which all rows are known, from all pages; they may overlap.
-  private(set) var spans: [RowSpan] = []
+  package private(set) var spans: [RowSpan] = []
   /// Neighbors on the leaves of a damaged file between which a compaction has removed rows.
   private var leafGaps: [RowSpan] = []
   /// For each transaction with several rows in a damaged file, the last sub revision on any page.
@@ -60,7 +60,7 @@ package struct RowWitnesses: Sendable {
     _ pages: WitnessPages?,
     compaction marks: (scheduled: Int64, finished: Int64),
     count: Int,
-    writes: () throws -> [WitnessWrite]
+    writes: () throws -> [HashedWrite]
   ) throws {
     guard let pages else { return }
     // An array that grows needs its old memory, too, for a moment.
@@ -96,7 +96,7 @@ package struct RowWitnesses: Sendable {
 
   /// Creates the rows from a digest, which has no evidence from older leaf pages.
   init(
-    _ rows: [WitnessRow],
+    _ rows: [HashedRow],
     shown: [ClosedRange<Revision>],
     compaction marks: (scheduled: Int64, finished: Int64)?
   ) {
@@ -130,7 +130,7 @@ package struct RowWitnesses: Sendable {
     _ leaves: [LeafList.Leaf],
     _ branches: [UInt64: OldTrees.Branch],
     _ scheduled: Int64,
-    _ writes: () throws -> [WitnessWrite]
+    _ writes: () throws -> [HashedWrite]
   ) throws {
     for revision in rows.lazy.map(\.revision) where revision.sub > 0 {
       lastSubs[revision.main] = max(lastSubs[revision.main] ?? 0, revision.sub)
@@ -244,7 +244,7 @@ package struct RowWitnesses: Sendable {
 
   /// Orders the rows, and keeps the best copy of each.
   private mutating func removeCopies() {
-    func rank(_ row: WitnessRow) -> Int { (row.isIntact ? 0 : 2) + (row.isReached ? 0 : 1) }
+    func rank(_ row: HashedRow) -> Int { (row.isIntact ? 0 : 2) + (row.isReached ? 0 : 1) }
     rows.sort { ($0.revision, $0.sum.crc, rank($0)) < ($1.revision, $1.sum.crc, rank($1)) }
     var kept = 0
     for position in rows.indices {
@@ -276,7 +276,7 @@ package struct RowWitnesses: Sendable {
   }
 
   /// Returns a revision up to which any later change of a row's key would have left its row here.
-  func lastAlive(_ row: WitnessRow) -> Int64 {
+  func lastAlive(_ row: HashedRow) -> Int64 {
     guard row.isReached, let compaction else { return row.lastAlive }
     // A compaction that has not finished removes the row before any later tombstone.
     let from = max(row.revision, Revision(main: compaction.finished, sub: .max))
@@ -286,7 +286,7 @@ package struct RowWitnesses: Sendable {
   }
 
   /// Returns the different rows at a revision against which nothing speaks.
-  package func copies(at revision: Revision) -> [WitnessRow] {
+  package func copies(at revision: Revision) -> [HashedRow] {
     rows[rows.partitioningIndex { $0.revision >= revision }...]
       .prefix { $0.revision == revision }.filter(\.isIntact)
   }

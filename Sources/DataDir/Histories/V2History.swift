@@ -89,14 +89,6 @@ extension EntryPayload {
     guard let v2Request, ["PUT", "POST"].contains(v2Request.method) else { return false }
     return !v2Request.path.utf8.starts(with: "/0/".utf8)
   }
-
-  /// Decodes an entry that can change the v2 store; nil for any other.
-  package init?(forV2Store entry: EntryView, _ data: RawSpan) {
-    // Field 2 is a v2 request or its method; 1300 and 1301 set the version and a member's attributes.
-    guard entry.type != .normal || [2, 1300, 1301].contains(LoggedWrite.requestField(of: data))
-    else { return nil }
-    do throws(ProtoError) { self = try Self(decoding: data, type: entry.type) } catch { return nil }
-  }
 }
 
 extension Witnesses {

@@ -1,12 +1,12 @@
 internal import DataDirReading
-internal import Environment
-internal import EtcdMessages
+package import Environment
+package import EtcdMessages
 internal import ProtoWire
 internal import WALFormat
 
 extension WALWalk {
   /// Calls a body with each entry that can be read and its data, also if it was overwritten later.
-  func forEachEntry(progress: any ProgressSink, _ body: (EntryView, RawSpan) -> Void)
+  package func forEachEntry(progress: any ProgressSink, _ body: (EntryView, RawSpan) -> Void)
     throws(FileError)
   {
     _ = try forEach(progress: progress) { _, step, window in

@@ -1,3 +1,5 @@
+internal import DataDirCheck
+
 /// The range deletions and lease revocations of some entries, which do not name their keys.
 package struct WideDeletions {
   private let ranges: KeyRanges

@@ -22,7 +22,7 @@ struct WitnessPages: Sendable {
   }
 
   /// Receives a row, or nil at the end of the tree; its place, its fields and its encoded value.
-  typealias Body = (_ row: WitnessRow?, Place, KeyValueView, RawSpan) -> Void
+  typealias Body = (_ row: HashedRow?, Place, KeyValueView, RawSpan) -> Void
 
   /// The file.
   let file: DatabaseFile
@@ -86,8 +86,8 @@ struct WitnessPages: Sendable {
   }
 
   /// Returns the rows on some pages, as if the tree did not lead to them.
-  func rows(in runs: [Range<UInt64>]) throws -> [WitnessRow] {
-    var rows: [WitnessRow] = []
+  func rows(in runs: [Range<UInt64>]) throws -> [HashedRow] {
+    var rows: [HashedRow] = []
     try forEachUnreachedRow(in: runs) { row, _, _, _ in if let row { rows.append(row) } }
     return rows
   }
@@ -273,10 +273,10 @@ struct WitnessPages: Sendable {
   }
 
   private func read(_ element: LeafElement, in page: BoltPage, _ leaf: LeafCheck)
-    -> (WitnessRow, KeyValueView)?
+    -> (HashedRow, KeyValueView)?
   {
     guard let (at, view) = LeafCheck.parse(element, in: page) else { return nil }
-    var row = WitnessRow(at, view, in: page.bytes.rawSpan.extracting(element.value))
+    var row = HashedRow(at, view, in: page.bytes.rawSpan.extracting(element.value))
     let start = element.value.lowerBound
     row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
     row.overflows =

@@ -55,22 +55,4 @@ extension Witnesses {
     }
     return found
   }
-
-  /// Returns the keys that unapplied puts and revocations will change if the missing leases are added.
-  ///
-  /// If etcd has already run without these leases, it has rejected these requests.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func keysOfRequests(refusedFor missing: Set<Int64>) throws -> Set<UInt64> {
-    let (log, applied) = (try log(), consistentIndex ?? 0)
-    let grants = log.grants.filter { $0.index > applied }.map { ($0.lease, $0.index) }
-    let granted = Dictionary(grants) { first, _ in first }
-    let refused = log.writes.drop { $0.index <= applied }.filter {
-      missing.contains($0.lease) && $0.index < granted[$0.lease] ?? .max
-    }
-    let indexes = Set(refused.map(\.index))
-    // A transaction fails as a whole.
-    let named = log.writes.filter { indexes.contains($0.index) && !$0.isWide }.map(\.content.key)
-    return try keys(inWideDeletionsAt: indexes).union(named)
-  }
 }

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
@@ -51,7 +51,7 @@ extension Witnesses {
   /// Returns the last row of its tree that is no tombstone.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func lastPut() throws -> WitnessRow? {
+  package func lastPut() throws -> HashedRow? {
     try rows().rows.last { $0.isReached && !$0.isTombstone }
   }
 
@@ -90,7 +90,7 @@ extension Witnesses {
   }
 
   /// Term of that entry; nil up to 3.4, which never updates the term 1 of a later release's restore.
-  var term: UInt64? {
+  package var term: UInt64? {
     damage.skippedRestore == nil ? integer(.term).flatMap { $0 > 1 ? $0 : nil } : nil
   }
 
@@ -166,14 +166,14 @@ extension Witnesses {
   /// Returns the row of each key that exists at a revision, by the hash of the key.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func liveRows(at revision: Int64) throws -> [UInt64: WitnessRow] {
+  package func liveRows(at revision: Int64) throws -> [UInt64: HashedRow] {
     try rows().rows.prefix { $0.sum.main <= revision }.lazy.filter(\.isReached).live
   }
 }
 
-extension Sequence<WitnessRow> {
+extension Sequence<HashedRow> {
   /// The last row of each key that exists after these rows, by the hash of the key.
-  package var live: [UInt64: WitnessRow] {
+  package var live: [UInt64: HashedRow] {
     reduce(into: [:]) { live, row in
       // A revision bump writes a row without a key.
       if row.content.key != WrittenContent.emptyKey {

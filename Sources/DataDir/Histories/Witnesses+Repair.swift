@@ -44,14 +44,6 @@ extension Witnesses {
       && source.report?.verdict == .errors && source.isSound()
   }
 
-  /// Returns whether a repair has begun this WAL after the last entry that a source has.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func isRepaired(since source: Witnesses) throws -> Bool {
-    guard let start = try log().repairIndex else { return false }
-    return try source.lastIndex() <= max(start, log().lastCopiedIndex ?? 0)
-  }
-
   /// Returns the source's revisions that are missing from undamaged, compacted parts of this tree.
   ///
   /// - Throws: `FileError` if a file cannot be read.

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
@@ -45,7 +45,7 @@ extension Witnesses {
   /// revision again and again.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func rowsAfterLog() throws -> [WitnessRow] {
+  package func rowsAfterLog() throws -> [HashedRow] {
     let (log, rows) = (try log(), try rows().rows.filter { $0.isReached && !$0.isTombstone })
     guard let run = log.runs.last, run.contains(consistentIndex ?? 0) else { return [] }
     let writes = log.writes.filter { run.contains($0.index) }

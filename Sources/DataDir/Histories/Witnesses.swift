@@ -182,7 +182,7 @@ package final class Witnesses: Sendable {
   }
 
   /// Returns the rows on some free pages.
-  func rows(on numbers: [UInt64]) throws -> [WitnessRow] {
+  package func rows(on numbers: [UInt64]) throws -> [HashedRow] {
     try pages?.rows(in: numbers.map { $0..<$0 + 1 }) ?? []
   }
 
@@ -213,12 +213,12 @@ package final class Witnesses: Sendable {
   /// Reads the database again, and calls a body with each row, its fields and its encoded value.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func forEachRow(_ body: (WitnessRow, KeyValueView, RawSpan) -> Void) throws {
+  package func forEachRow(_ body: (HashedRow, KeyValueView, RawSpan) -> Void) throws {
     try pages?.forEachRow { row, _, view, value in if let row { body(row, view, value) } }
   }
 
   /// Calls a body with each row, without keeping them unless they are known already.
-  func forEachWitness(_ body: (WitnessRow) -> Void) throws {
+  func forEachWitness(_ body: (HashedRow) -> Void) throws {
     guard isFar else { return try forEachRow { row, _, _ in body(row) } }
     for row in try rows().rows { body(row) }
   }
@@ -226,14 +226,14 @@ package final class Witnesses: Sendable {
   /// Returns the key and the value of a row; nil if only a digest is at hand.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func pair(of row: WitnessRow) throws -> KeyValue? {
+  package func pair(of row: HashedRow) throws -> KeyValue? {
     try values(beside: row)[row.revision].flatMap { KeyValue(ifValid: $0) }
   }
 
   /// Returns the key of a row; from a digest, the first digits of its SHA-256 after a `#`.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func name(of row: WitnessRow) throws -> [UInt8] {
+  package func name(of row: HashedRow) throws -> [UInt8] {
     try pair(of: row)?.key ?? Self.name(ofHash: row.content.key)
   }
 
@@ -243,7 +243,7 @@ package final class Witnesses: Sendable {
   }
 
   /// Returns the encoded values of all rows in the leaf of one row.
-  func values(beside row: WitnessRow) throws -> [Revision: [UInt8]] {
+  func values(beside row: HashedRow) throws -> [Revision: [UInt8]] {
     try pages?.values(onPage: row.page) ?? [:]
   }
 
@@ -264,7 +264,9 @@ package final class Witnesses: Sendable {
   }
 
   /// The same with each entry that can be read, also one that was overwritten later.
-  func forEachEntry(from index: UInt64, _ body: (EntryView, RawSpan) -> Void) throws(FileError) {
+  package func forEachEntry(from index: UInt64, _ body: (EntryView, RawSpan) -> Void)
+    throws(FileError)
+  {
     try walk(from: index)?.forEachEntry(progress: progress, body)
   }
 

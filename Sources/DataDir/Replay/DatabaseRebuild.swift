@@ -67,6 +67,12 @@ package struct DatabaseRebuild: Sendable {
       ?? "the WAL has every entry since the first"
   }
 
+  /// Path of the database that it begins with; nil for an empty state.
+  package var basePath: String? { context.base.start?.file.path }
+
+  /// How it applies the entries.
+  package var choices: ApplyChoices { ApplyChoices(context, assumptions) }
+
   /// Checksums of the rows that it will have.
   package var rowSums: [RowSum] { remainingRows.sums }
 

@@ -35,7 +35,7 @@ extension Command {
       remain, and 8 if PATH cannot be read.
       """,
     arguments: [path],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, .logDirectory, .writeOut],
+    options: [outputDirectory, inPlace, .acceptRepairLoss, .logDirectory, .clauses, .writeOut],
     examples: [
       Example("wal repair demo.etcd", "shows what a repair would do"),
       Example("wal repair demo.etcd --output repaired.etcd", "writes a repaired copy"),

@@ -2,14 +2,15 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
+internal import RepairProof
 internal import SchemaFormat
 internal import SnapFormat
 
 /// What the operator should check before accepting the loss of a repair.
 extension RepairPlan {
-  /// Hints about members and files that are not on the command line, and may have the lost data.
+  /// Hints about members that are not on the command line, and may have the lost data.
   var unnamedSources: [RecoveryStep.Hint] {
-    (mayHaveOtherVoters ? [.unlessOthersJoined] : []) + unnamedLeftovers.map { .nameLeftover($0) }
+    mayHaveOtherVoters ? [.unlessOthersJoined] : []
   }
 
   /// Whether the member looks like the only voter, but its WAL may have lost `member add` entries.
@@ -28,14 +29,6 @@ extension RepairPlan {
       }
   }
 
-  /// The `db.tmp.*` files that are not on the command line; empty if the repair loses no data.
-  private var unnamedLeftovers: [String] {
-    guard losesData, let folder = report.parts?.layout.snap?.path else { return [] }
-    return (report.parts?.snap?.files ?? []).filter { file in
-      file.kind == .defragmentation && !sources.contains { $0.path.hasSuffix(file.name) }
-    }.map { "\(folder)/\($0.name)" }
-  }
-
   /// How to choose, if the database and the WAL may have different histories; otherwise empty.
   var choiceOfHistory: [RecoveryStep.Hint] {
     let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
@@ -49,6 +42,11 @@ extension RepairPlan {
       return [.vouchForBackup]
     }
     let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
+    if restoresAgain, proof?.outcome(of: .link) != .holds,
+      !losses.contains(where: { $0.subject == doubt })
+    {
+      return [.vouchForBackup]
+    }
     return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
   }
 }

@@ -85,7 +85,7 @@ extension RepairPlan {
   ) {
     let certain = Set(losses.filter { $0.isCertain && $0.isOfKeys }.flatMap(\.keys))
     let lost = certain.isEmpty ? affectedKeys : affectedKeys.filter(certain.contains)
-    let all = losesData ? lost : try mendedKeys(progress: progress)
+    let all = losesData ? lost : try ChangedKeys(self).mended()
     let objects = all.filter { ObjectKey.title(of: $0) != nil }
     let keys = objects.isEmpty ? all : objects
     let first = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }

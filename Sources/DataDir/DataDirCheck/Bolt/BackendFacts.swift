@@ -73,7 +73,9 @@ package struct RootMarks: Equatable, Sendable {
   /// The revision of the last compaction that has ended; 0 for none.
   var finishedCompactRevision: Int64 = 0
   /// The term of the entry at the consistent index; 0 up to 3.4.
-  var term: UInt64 = 0
+  package var term: UInt64 = 0
+  /// The page that has them, if it is free; otherwise 0.
+  package var page: UInt64 = 0
 
   /// Creates the marks.
   package init(index: UInt64, compactRevision: Int64) {
@@ -137,7 +139,7 @@ package struct BackendFacts: Sendable {
   var author: LoggedAuthor?
 
   /// The root pages of other commits.
-  var freeRoots: [RootMarks] = []
+  package var freeRoots: [RootMarks] = []
   /// Whether one of them has a higher consistent index.
   package var hasLaterRoot: Bool { freeRoots.contains { $0.index > consistentIndex ?? .max } }
   /// The highest revision of a row on an overflow page that may have lost its leaf; 0 for none.

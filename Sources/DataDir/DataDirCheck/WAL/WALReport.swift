@@ -214,13 +214,6 @@ extension WALReport {
 
   /// Indexes from here on must come from damage, because no log becomes that long.
   package static let indexBound: UInt64 = 1 << 62
-
-  /// Entries after an index that are or may be lost; nil for none.
-  package func loss(after index: UInt64) -> DataLoss? {
-    let known = lastKnownIndex
-    if known > index { return DataLoss(.lost, .entries(index + 1...known)) }
-    return end.isCorrupt ? DataLoss(.mayBeLost, .entriesAfter(index)) : nil
-  }
 }
 
 /// A log in one line.

@@ -8,7 +8,7 @@ internal import Histories
 /// Records, checksums and segments are not compared, because they differ between members.
 struct ComparedLog: Sendable {
   /// The entries, without a gap.
-  private let entries: ArraySlice<LogWitnesses.Entry>
+  private let entries: ArraySlice<HashedEntry>
   private let all: LogWitnesses
 
   init(_ all: LogWitnesses, _ wal: WALReport) {
@@ -33,7 +33,7 @@ struct ComparedLog: Sendable {
   /// Whether a damaged part of the WAL may have overwritten the entry at `index`.
   func mayBeReplaced(at index: UInt64) -> Bool { all.mayBeReplaced(at: index) }
 
-  private subscript(index: UInt64) -> LogWitnesses.Entry {
+  private subscript(index: UInt64) -> HashedEntry {
     entries[entries.startIndex + Int(index - entries[entries.startIndex].index)]
   }
 

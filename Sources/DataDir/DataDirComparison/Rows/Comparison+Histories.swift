@@ -330,7 +330,7 @@ extension Witnesses {
   }
 
   /// Returns the rows that differ in `other`, or are missing there although not compacted.
-  fileprivate func rows(differingFrom other: Witnesses) throws -> [WitnessRow] {
+  fileprivate func rows(differingFrom other: Witnesses) throws -> [HashedRow] {
     let (theirs, last) = (try other.rows(), try other.revision())
     let live = Set(try liveRows(at: .max).values.map(\.revision))
     return try rows().rows.filter { row in

@@ -42,7 +42,7 @@ extension Comparison {
   }
 
   /// Whether an earlier repair can explain a missing row, or two different rows at one revision.
-  private func isExplainedByRepair(_ rows: [WitnessRow], in old: Witnesses) throws -> Bool {
+  private func isExplainedByRepair(_ rows: [HashedRow], in old: Witnesses) throws -> Bool {
     if rows.count == 2 {
       // Damage changes only one of the two numbers.
       let (one, other) = (rows[0].numbers, rows[1].numbers)

@@ -32,10 +32,10 @@ struct RowSide: Sendable {
   }
 
   /// Returns the oldest row of a key that differs at a revision.
-  private func keyDifference(_ other: RowSide, at boundary: Int64) throws -> WitnessRow? {
+  private func keyDifference(_ other: RowSide, at boundary: Int64) throws -> HashedRow? {
     let (own, theirs) = (try source.liveRows(at: boundary), try other.source.liveRows(at: boundary))
     // A later compaction may have removed the old row of a key that was changed since.
-    var rows = own.compactMap { key, row -> WitnessRow? in
+    var rows = own.compactMap { key, row -> HashedRow? in
       guard let match = theirs[key] else { return other.compactRevision > boundary ? nil : row }
       return match.isSame(as: row) ? nil : match.sum.main > row.sum.main ? match : row
     }
@@ -52,7 +52,7 @@ struct RowSide: Sendable {
   }
 
   /// Returns the first row that differs after one revision, and up to another.
-  private func rowDifference(_ other: RowSide, _ start: Int64, _ end: Int64) throws -> WitnessRow? {
+  private func rowDifference(_ other: RowSide, _ start: Int64, _ end: Int64) throws -> HashedRow? {
     var both = try [self, other].map { side in
       try side.source.rows().rows.lazy
         .filter { $0.isReached && $0.sum.main > start && $0.sum.main <= end }.makeIterator()
@@ -85,13 +85,13 @@ struct RowDifference: Sendable {
   /// Positions of both directories.
   var sides: (first: Int, second: Int)
   /// The row, as one of them has it.
-  var row: WitnessRow
+  var row: HashedRow
 }
 
 /// What a database has at a revision.
 enum RowHolding: Equatable, Sendable {
   /// A put or a deletion; without its bytes if only a digest is at hand.
-  case row(WitnessRow, KeyValue?)
+  case row(HashedRow, KeyValue?)
   /// No row, although the revision is neither compacted nor in the future.
   case nothing
   /// No row; a compaction may have removed it.
@@ -99,7 +99,7 @@ enum RowHolding: Equatable, Sendable {
   /// No row yet: the database ends before the revision.
   case notReached
 
-  var row: WitnessRow? { if case .row(let row, _) = self { row } else { nil } }
+  var row: HashedRow? { if case .row(let row, _) = self { row } else { nil } }
   var pair: KeyValue? { if case .row(_, let pair) = self { pair } else { nil } }
 
   static func == (left: RowHolding, right: RowHolding) -> Bool {
@@ -111,9 +111,9 @@ enum RowHolding: Equatable, Sendable {
   }
 }
 
-extension WitnessRow {
+extension HashedRow {
   /// Whether both have the same bytes.
-  func isSame(as other: WitnessRow) -> Bool {
+  func isSame(as other: HashedRow) -> Bool {
     sum.isEqual(to: other.sum) && content == other.content
   }
 }

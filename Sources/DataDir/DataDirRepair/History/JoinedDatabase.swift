@@ -9,7 +9,7 @@ internal import EtcdMessages
 internal import Findings
 package import Histories
 internal import ProtoWire
-package import RepairAudit
+package import RepairProof
 internal import SchemaFormat
 
 /// A new database with everything that can be read of a damaged one, and of all other sources.
@@ -19,6 +19,8 @@ internal import SchemaFormat
 ///
 /// The other buckets come from the newest state of the database in which they are whole.
 package struct JoinedDatabase: Sendable {
+  /// The source with the damaged database.
+  let source: Witnesses
   /// Raft index of the last entry that the database has applied.
   package let consistentIndex: UInt64
   /// Raft term of that entry; nil if it is not stored.
@@ -61,7 +63,7 @@ package struct JoinedDatabase: Sendable {
     guard let root = own.first, let index = root.consistentIndex else {
       throw RepairRefusal.indexUnreadable
     }
-    (self.root, consistentIndex, self.progress) = (root, index, progress)
+    (source, self.root, consistentIndex, self.progress) = (damaged, root, index, progress)
     // The term of the entry has a checksum, and that in the database has none.
     term = root.term.map { damaged.report?.parts?.wal?.term(at: index) ?? $0 }
     compacted = min(root.compactRevision, damaged.damage.compactRevisionMax)
@@ -91,7 +93,7 @@ package struct JoinedDatabase: Sendable {
   /// `replacesRest`, a lease that no source has gets a placeholder.
   private mutating func addLeasesOfKeys(from sources: [Witnesses], replacesRest: Bool) throws {
     guard replacesRest || !sources.isEmpty else { return }
-    let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
+    let newest = Dictionary(try rows.hashedRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
     var missing = Set(
       newest.values.filter { $0 != 0 }.map { UInt64(bitPattern: $0).bigEndianBytes }
     )
@@ -121,25 +123,15 @@ package struct JoinedDatabase: Sendable {
   /// Leaves out old rows that would mislead a server; only for a database that it compacts anyway.
   mutating func dropRowsBeforeGaps() { rows.dropRowsBeforeGaps() }
 
-  /// Describes it for the audit.
+  /// Describes it for a proof.
   ///
-  /// - Parameter lastIndex: Index of the last entry of the log that continues it.
-  /// - Returns: Its rows, and its other buckets.
-  package func result(lastIndex: UInt64) -> RepairResult {
-    var result = RepairResult(
-      consistentIndex: consistentIndex,
-      lastIndex: lastIndex,
-      revision: revision
-    )
-    let finished = buckets[.meta]?[Array(MetaKey.finishedCompactRev.rawValue.utf8)]
-    result.compaction = (
-      compacted,
-      finished.map { Int64(clamping: $0.rawSpan.bigEndian(at: 0, as: UInt64.self)) }
-        ?? (buckets[.meta] == nil ? compacted : 0)
-    )
-    result.buckets = buckets
-    (result.forEachRow, result.witnessRows) = ({ try rows.forEachRow($0) }, rows.witnessRows)
-    return result
+  /// - Throws: `FileError` if a source cannot be read.
+  package func start() throws -> Claim.Start {
+    var start = Claim.Start()
+    (start.index, start.revision, start.compaction) = (consistentIndex, revision, compacted)
+    (start.rows, start.buckets) = (try rows.hashedRows(), buckets)
+    start.reader = { try rows.forEachRow($0) }
+    return start
   }
 
   /// Returns the keys whose newest row the member's own database lacks or has otherwise.

@@ -30,8 +30,9 @@ struct JoinedRows: Sendable {
   /// Where the rows come from.
   private(set) var counts = JoinedRowCounts()
 
+  /// Up to this revision, each key has only its last row.
+  let compacted: Int64
   private let known: KnownRows
-  private let compacted: Int64
   private var rows: [Row] = []
   /// For each key that exists, the revision of the row after the last gap in its versions.
   private var gapEnds: [UInt64: Revision] = [:]
@@ -251,12 +252,12 @@ struct JoinedRows: Sendable {
   /// Returns the hashes of all rows; only rows that are not copied unchanged are read.
   ///
   /// - Throws: `FileError` if a source cannot be read, or has changed.
-  func witnessRows() throws -> [WitnessRow] {
+  func hashedRows() throws -> [HashedRow] {
     var reader = KnownRowReader(known)
     return try rows.map { row in
       if let copy = row.copy, row.numbers == known[copy].numbers { return known[copy] }
       let value = try value(of: row, &reader)
-      return WitnessRow(row.at, try KeyValueView(decoding: value.rawSpan), in: value.rawSpan)
+      return HashedRow(row.at, try KeyValueView(decoding: value.rawSpan), in: value.rawSpan)
     }
   }
 

@@ -4,9 +4,11 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
+internal import Findings
 internal import Histories
+internal import ProofReading
 internal import ProtoWire
-internal import RepairAudit
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 
@@ -32,19 +34,25 @@ struct DatabaseChoice {
   let hashKV: UInt32?
   /// Whether the file must be raised to ``revision``, as `--bump-revision` does.
   var isBumped = false
+  /// Whether it is made from the member's own WAL, which may then stay.
+  var isOfOwnLog = false
 
   /// Whether it is joined from what can be read.
   var isJoined: Bool { if case .joined = source { true } else { false } }
   /// Whether it has only keys, at a revision that no other member knows.
   var isNewState: Bool { if case .keys = source { true } else { false } }
 
-  /// Returns the byte ranges of free pages with revisions that `entryCount` entries cannot reach.
+  /// Returns the byte ranges of free pages with indexes or revisions that a WAL does not reach.
   ///
-  /// etcd gives their revisions to other writes. Left in the file, they would look like a new loss.
-  func lostPages(entryCount: UInt64) -> [Range<Int>] {
+  /// etcd gives these to other writes. Left in the file, they would look like a new loss.
+  func lostPages(under log: ContinuedLog) -> [Range<Int>] {
     guard let facts else { return [] }
-    let lost = facts.newerOrphans.filter { UInt64(clamping: $0.last - revision) > entryCount }
-    return lost.map { Int($0.page) * facts.pageByteCount..<Int($0.page + 1) * facts.pageByteCount }
+    let entryCount = log.lastIndex - log.start.index
+    let rows = facts.newerOrphans.filter { UInt64(clamping: $0.last - revision) > entryCount }
+    let roots = facts.freeRoots.filter { $0.index > log.lastIndex && $0.page > 0 }
+    return (rows.map(\.page) + roots.map(\.page)).map {
+      Int($0) * facts.pageByteCount..<Int($0 + 1) * facts.pageByteCount
+    }
   }
 
   /// Uses a verified database; nil if it is damaged, or has no consistent index.
@@ -101,68 +109,27 @@ extension BackendFacts {
   }
 }
 
-extension RepairPlan {
-  /// Describes what the plan would write, for the audit.
+extension DatabaseChoice {
+  /// Returns what a WAL shows to be wrong in this database.
   ///
-  /// - Throws: `FileError` if the database cannot be read.
-  func result(_ promise: RepairPromise) throws -> RepairResult {
-    var result = RepairResult(
-      consistentIndex: promise.consistentIndex,
-      lastIndex: promise.lastIndex,
-      revision: promise.revision
-    )
-    switch database {
-    case .file:
-      let (view, path) = (
-        ChangedView(base: reader, changes: changes), report.parts?.layout.database?.path ?? ""
-      )
-      let isOwn = changes.patches[path] == nil && changes.substitutes[path] == nil
-      result.hasDatabase = !isOwn || report.parts?.backend != nil
-      if isOwn { result.hashKV = report.facts.hashKV }
-      if result.hasDatabase { try result.read(databaseAt: path, on: view) }
-    case .joined(let joined): result = joined.result(lastIndex: promise.lastIndex)
-    case .keys(let state):
-      let keys = try state.read()
-      (result.claim, result.buckets) = (state.claim, try keys.buckets().mapValues(\.byKey))
-      result.buckets[.alarm] = nil
-      result.forEachRow = { body in
-        for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
-          let value = try keys.pair(of: key).encoded(as: .gogo)
-          body(RevisionKey(revision: key.modified), value.rawSpan)
-        }
-      }
-    case .rebuilt(let rebuild):
-      let compacted = max(rebuild.report.compactRevision, 0)
-      (result.compaction, result.rowSums) = ((compacted, compacted), rebuild.rowSums)
-      (result.buckets, result.forEachRow) = (
-        rebuild.smallBuckets.mapValues(\.byKey), rebuild.forEachRow
-      )
-    }
-    for case .compact(let revision) in edits { result.compaction.scheduled = revision }
-    if edits.contains(.disableAuth) { result.isAuthEnabled = false }
-    for case .bump(let revision) in edits { result.bump(to: revision) }
-    if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
-      result.firstIndex = first
-    }
-    result.termRuns =
-      log.map { $0.entries?.survey.entries.termRuns ?? [] } ?? report.parts?.wal?.termRuns ?? []
-    let members = report.parts?.members ?? []
-    let voterCount = try log?.remainingVoterCount() ?? members.count { !$0.isLearner }
-    let id = report.parts?.owner?.id ?? log?.metadata.nodeID
-    let owner = (log?.membership.members ?? members).first { $0.id == id }
-    result.removedIDs = log?.membership.removed ?? []
-    result.isAlone = report.kind != .dataDir || voterCount <= 1 && owner?.isLearner != true
-    return result
-  }
-}
-
-extension RepairResult {
-  /// Adds what `--bump-revision` writes: a row without a key, and a compaction at it.
-  fileprivate mutating func bump(to revision: Int64) {
-    (compaction.scheduled, witnessRows) = (revision, nil)
-    forEachRow = { [earlier = forEachRow] body in
-      try earlier(body)
-      body(RevisionKey(revision: Revision(main: revision)), RawSpan())
+  /// A backup has no WAL, so it looks sound although it has inherited a lost write from the member.
+  ///
+  /// - Parameters:
+  ///   - checked: The report on this database beside the WAL.
+  ///   - own: The report on the member as it is.
+  /// - Returns: The findings.
+  func faults(in checked: TargetReport, beyond own: TargetReport) -> [Finding] {
+    guard let wal = checked.parts?.wal else { return [] }
+    // A later leader may have overwritten the entries that are not known to be committed.
+    // A kill often loses the last commit index, but an equal term also shows the same entries.
+    let isCommitted =
+      index <= min(wal.hardState?.commit ?? 0, wal.lastValidIndex)
+      || term != nil && term == wal.term(at: index)
+    let ownUsers = own.findings.filter { $0.problem == .passwordEmpty }.map(\.place.key?.bytes)
+    return checked.rootFindings.filter { finding in
+      finding.problem == .passwordEmpty && !ownUsers.contains(finding.place.key?.bytes)
+        || isCommitted && finding.severity == .error
+          && finding.isOne(of: [.writeLost, .rowLost, .rowChanged, .stateChanged])
     }
   }
 }

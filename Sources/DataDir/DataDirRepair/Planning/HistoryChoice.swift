@@ -5,16 +5,16 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
-internal import RepairAudit
+internal import RepairProof
 internal import Replay
 
 /// The decision to keep only the database or only the WAL, because they have different histories.
 ///
 /// The search then runs on a view of the directory without the other part, so no proposal can mix
-/// the two. Only the audit sees that part, and names what it had.
+/// the two. Only the proof of the chosen plan sees that part, and names what it had.
 struct HistoryChoice {
   /// Returns the WAL that continues a database, and the steps that make it.
-  typealias NewLog = (DatabaseChoice) throws -> (ContinuedLog, [RepairStep])
+  typealias NewLog = (DatabaseChoice, _ isLinked: Bool) throws -> (ContinuedLog, [RepairStep])
 
   /// The directory as the search sees it.
   struct View {
@@ -28,8 +28,8 @@ struct HistoryChoice {
 
   /// The part that stays.
   let kept: KeptHistory
-  /// Names the losses of the other part.
-  let audit: SetAsideAudit
+  /// All sources, with the part that is set aside.
+  let whole: SourcePool
   /// Makes the new WAL, with this member's ids and vote; nil if the WAL is kept.
   let newLog: NewLog?
   /// Whether the database is kept without `--keep`, although it is a backup of another history.
@@ -71,7 +71,7 @@ extension PlanSearch {
           isProven: isProven,
           lacksRestoredData: lineage.own.damage.lacksRestoredData
         ),
-        audit: SetAsideAudit(keeping: part, of: lineage),
+        whole: pool,
         newLog: newLog,
         keepsWrongBackup: part == .database && asked == nil && isWrongBackup
       )
@@ -93,10 +93,10 @@ extension PlanSearch {
     guard isAlone else { throw RepairRefusal.needsOwnLog }
     // The later search has no WAL, and so cannot tell which voters have joined after its end.
     if let reason = try objectionToBeingAlone() { throw reason }
-    let ofDatabase = choice(.database) { database in
+    let ofDatabase = choice(.database) { database, isLinked in
       // Once etcd has run on the database, the later entries are of its history.
       let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
-      return try continuedLog(after: database, takesEntries: hasServed && isOwn)
+      return try continuedLog(after: database, takesEntries: hasServed && isOwn && isLinked)
     }
     var kept = try view(without(.wal))
     kept.lineage = kept.lineage.withoutAdopted()
@@ -111,8 +111,9 @@ extension PlanSearch {
     (plan.verdict, plan.keptHistory) = (
       .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
     )
-    plan.audit?.setAside = choice.audit
-    plan.losses = try plan.audit?.verdict(on: plan.result(promise)).losses ?? plan.losses
+    var claim = try claims.claim(of: plan, promise)
+    claim.setsLogAside = choice.kept.part == .database
+    try plan.take(claim, in: choice.whole)
     return plan
   }
 

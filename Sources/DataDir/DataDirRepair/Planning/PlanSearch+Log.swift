@@ -7,34 +7,13 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
-internal import RepairAudit
+internal import ProofReading
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 internal import SnapFormat
 internal import StoreV2
 internal import WALStore
-
-/// Entries for a new log, from the old one or from that of another member.
-private struct EntrySource {
-  /// The log, and which of its entries count; nil if there are none.
-  var entries: (log: EntryLog, survey: LogSurvey)?
-  /// Index of the last entry.
-  var lastIndex: UInt64
-  /// Whose they are.
-  var owner = RepairStep.Entries.own
-  /// Entries that the member may have acknowledged and that are not among them; nil for none.
-  var missing: DataLoss?
-  /// The decoded entries from that log's report, which include all membership changes.
-  var kept: [LoggedEntry] = []
-
-  /// Returns the membership changes after an index that the new log would get.
-  func memberChanges(after start: UInt64) -> [LoggedEntry] {
-    kept.filter { entry in
-      entry.index > start && entry.index <= lastIndex
-        && [.confChange, .confChangeV2].contains(entry.payload.kind)
-    }
-  }
-}
 
 extension PlanSearch {
   /// Returns the log with which a member continues from a database, and the steps that make it.
@@ -54,10 +33,8 @@ extension PlanSearch {
     let old = try self.membership(after: database, usingOwnLog: !isOverwritten)
     let metadata = try metadata(old)
     let source =
-      takesEntries
-      ? try entries(after: start, metadata, old)
-      : EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
-    let changes = source.memberChanges(after: start)
+      takesEntries ? try entries(after: start, of: metadata, old) : LaterEntries(after: start)
+    let changes = source.memberChanges
     // A learner would keep the old keys.
     let leavesOthers =
       leavesOthers
@@ -68,17 +45,16 @@ extension PlanSearch {
     let isAlone =
       membership.servesAlone(metadata.nodeID)
       && (leavesOthers || !addsVoter(changes, from: source))
-    if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
-      throw RepairRefusal.indexUnproven(start)
+      throw witnesses.isEmpty && start < WALReport.indexBound
+        ? RepairRefusal.wouldForget(
+          DataLoss(.mayBeLost, .entriesAfter(wal?.lastValidIndex ?? start))
+        )
+        : .indexUnproven(start)
     }
     // At index 0 there is no snapshot, so the entries must provide the voters and all rows.
     guard start > 0 || source.lastIndex > 0 && database.revision <= 1 || !isAlone else {
       throw RepairRefusal.indexUnreadable
-    }
-    let isVoteKnown = wal?.isHardStateCertain ?? false
-    guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
-      throw RepairRefusal.voteUnknown
     }
     let term = try self.term(of: database, old, usingOwnLog: !isOverwritten, isAlone: isAlone)
     let state = hardState(of: metadata.nodeID, after: (start, term), source)
@@ -95,7 +71,7 @@ extension PlanSearch {
       metadata: metadata,
       state: state,
       membership: moved,
-      entries: source.entries,
+      entries: source.run,
       lastIndex: source.lastIndex,
       release: report.release,
       // No database has the keys of the v2 API, so they stay as this member has served them.
@@ -175,7 +151,7 @@ extension PlanSearch {
   }
 
   /// Whether some changes add a voter, and the member then needs others for a quorum.
-  private func addsVoter(_ changes: [LoggedEntry], from source: EntrySource) -> Bool {
+  private func addsVoter(_ changes: [LoggedEntry], from source: LaterEntries) -> Bool {
     (parts.needsOthers || source.owner != .own)
       && changes.contains { entry in
         if case .confChange(let change) = entry.payload { change.type == .addNode } else { false }
@@ -186,7 +162,7 @@ extension PlanSearch {
   private func hardState(
     of member: UInt64,
     after start: (index: UInt64, term: UInt64?),
-    _ source: EntrySource
+    _ source: LaterEntries
   ) -> HardState {
     var state = parts.wal?.hardState ?? HardState()
     let terms =
@@ -240,125 +216,27 @@ extension PlanSearch {
     return index == 0 || logs.contains { $0.lastKnownIndex >= index }
   }
 
-  // MARK: - Entries
-
-  /// Finds the entries that follow the database.
-  private func entries(
-    after start: UInt64,
-    _ metadata: MemberMetadata,
-    _ membership: Membership
-  ) throws -> EntrySource {
-    var own = try ownEntries(after: start)
-    own.kept = parts.wal?.keptEntries ?? []
-    // The member may have acknowledged entries that were cut off its WAL.
-    // Use the last index of its own WAL, because a copied database may have a higher index.
-    let end = min(own.lastIndex, parts.wal?.lastValidIndex ?? 0)
-    let isCut = report.mayHaveLostEntries || auditor.commitWithoutQuorum > end
-    let isBehind =
-      isCut
-      && witnesses.contains {
-        $0.lastEntry > (own.lastTerm, own.lastIndex) && $0.lastEntry.index > start
-      }
-    guard leavesOthers || learnerRule != nil || isBehind || own.missing != nil else { return own }
-    // A single voter needs no proof from a quorum, so it takes the most up-to-date WAL.
-    let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !needsOthers
-    let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
-      try witness.parts.entries(from: start, on: fileSystem).map { log, survey in
-        (witness, log, survey.after(snapshot: start))
-      }
-    }.filter { $0.2.baseIndex <= start }
-    // A more up-to-date WAL has every committed entry of this one (Raft, section 5.4.1).
-    let isComplete =
-      own.missing == nil
-      || hasQuorum(without: metadata.nodeID, of: membership)
-        && newestFirst.count == witnesses.count
-    if takesNewest || isBehind && isComplete, let (witness, log, survey) = newestFirst.first,
-      survey.lastIndex > start, witness.lastEntry > (own.lastTerm, own.lastIndex),
-      !witnesses.contains(where: witness.mayBeOverwritten)
-    {
-      let owner = RepairStep.Entries.newestLog(of: witnesses.count)
-      return EntrySource(
-        entries: (log, survey),
-        lastIndex: survey.lastIndex,
-        owner: owner,
-        kept: witness.wal.keptEntries
-      )
-    }
-    guard own.missing != nil else { return own }
-    if let last = own.entries?.survey.lastWritten, last.index > start,
-      parts.wal?.end.isCorrupt == false
-    {
-      for (witness, log, survey) in newestFirst
-      where witness.parts.wal?.term(at: last.index) == last.term {
-        return EntrySource(
-          entries: (log, survey),
-          lastIndex: last.index,
-          owner: .matchingLog(last.index),
-          kept: witness.wal.keptEntries
-        )
-      }
-    }
-    guard hasQuorum(without: metadata.nodeID, of: membership),
-      let (witness, log, survey) = newestFirst.first,
-      witnesses.allSatisfy({ $0.lastEntry <= witness.lastEntry })
-    else { return own }
-    return EntrySource(
-      entries: (log, survey),
-      lastIndex: max(survey.lastIndex, start),
-      owner: .newestLog(of: witnesses.count),
-      kept: witness.wal.keptEntries
-    )
-  }
-
-  /// Whether the witnesses have every entry that a majority with this member may have committed.
-  ///
-  /// Each such majority must have at least one witness in it.
-  private func hasQuorum(without member: UInt64, of membership: Membership) -> Bool {
-    let voters = Set(membership.confState.voters)
-    let known = Set(witnesses.map(\.metadata.nodeID)).intersection(voters).subtracting([member])
-    return voters.count > 1 && known.count >= voters.count - voters.count / 2
-  }
-
-  /// Returns the entries of the old log.
-  private func ownEntries(after start: UInt64) throws -> EntrySource {
-    // The WAL of a wiped member is new, and says nothing about the entries that it had confirmed.
-    guard !wasWiped, let wal = parts.wal, let (log, whole) = try parts.entries(on: fileSystem)
-    else {
-      return EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
-    }
-    // A database from before the newest snapshot may be continued by entries that a server skips.
+  /// Returns the entries that follow a database: the member's own, unless it may lack some.
+  private func entries(after start: UInt64, of metadata: MemberMetadata, _ membership: Membership)
+    throws -> LaterEntries
+  {
+    let search = try EntrySearch(after: start, in: pool)
+    let own = try search.ofOwnLog()
+    let isAlone = leavesOthers || membership.servesAlone(metadata.nodeID) && !needsOthers
+    let mayLack = report.mayHaveLostEntries || own.lastIndex < parts.wal?.lastKnownIndex ?? 0
     guard
-      let survey = ([whole.after(snapshot: start)] + whole.runs).first(where: {
-        $0.baseIndex <= start
-      })
-    else {
-      return EntrySource(lastIndex: start, missing: wal.loss(after: start))
-    }
-    // A server panics when it applies an entry whose request does not decode, and no log has a
-    // term that falls.
-    let invalid = report.findings.lazy.filter {
-      $0.has(.panicsWhenApplied) || $0.problem == .termBackwards
-    }.compactMap(
-      \.place.index
-    )
-    let overwritten = try lineage.firstOverwrittenIndex() ?? .max
-    let end = min(invalid.filter { $0 > start }.min() ?? .max, overwritten)
-    let last = max(min(survey.lastIndex, end - 1), start)
-    if overwritten - 1 <= last, wal.isWhole {
-      return EntrySource(entries: (log, survey), lastIndex: last)
-    }
-    // The log may have lost entries that the damaged database had already applied.
-    let applied = lineage.own.damage.skippedRestore ?? parts.backend?.consistentIndex ?? 0
-    let missing =
-      wal.loss(after: last)
-      ?? (applied > last ? DataLoss(.lost, .entries(last + 1...applied)) : nil)
-    return EntrySource(entries: (log, survey), lastIndex: last, missing: missing)
+      isAlone || learnerRule != nil || mayLack || own.lastIndex < lineage.own.consistentIndex ?? 0
+    else { return own }
+    return search.newest().flatMap { $0.isLater(than: own) ? $0 : nil } ?? own
   }
 }
 
-extension EntrySource {
-  /// Term of the last entry; 0 without entries.
-  fileprivate var lastTerm: UInt64 { entries?.survey.lastTerm ?? 0 }
+extension TargetReport {
+  /// Whether the WAL is damaged, torn, or ends before an entry that another file shows.
+  fileprivate var mayHaveLostEntries: Bool {
+    guard let wal = parts?.wal, wal.isWhole, wal.end == .clean else { return true }
+    return marks(isAlone: false).contains { $0 > wal.lastValidIndex }
+  }
 }
 
 extension Membership {

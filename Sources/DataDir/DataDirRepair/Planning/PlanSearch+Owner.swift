@@ -16,9 +16,7 @@ extension PlanSearch {
   }
 
   /// Whether the other members show that this one has served before it got an empty directory.
-  var wasWiped: Bool {
-    parts.wasWiped(accordingTo: peers.map(\.parts).filter(\.needsOthers).flatMap(\.members))
-  }
+  var wasWiped: Bool { lineage.wasWiped }
 
   /// IDs of learners that have started at least once, and whose WALs are not among the sources.
   ///

@@ -8,6 +8,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import ProofReading
 internal import Replay
 internal import SchemaFormat
 internal import WALStore
@@ -77,9 +78,7 @@ extension PlanSearch {
       return nil
     }
     let edits = scope == .log ? [] : memberEdits(result)
-    var plan = plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
-    plan.firstIndex = result.parts?.wal?.firstIndex
-    return plan
+    return plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
   }
 
   /// Returns the change that gives a database the members of its log; empty if it has them.
@@ -122,7 +121,9 @@ extension PlanSearch {
   /// Returns the undamaged databases of some sources, the newest first.
   func databases(of sources: [Source]) throws -> [DatabaseChoice] {
     try sources.filter(\.hasSoundDatabase).compactMap { source in
-      guard let index = source.parts.backend?.consistentIndex else { return nil }
+      guard let index = source.parts.backend?.consistentIndex,
+        !source.report.findings.contains(where: { $0.severity == .error && $0.has(.deletable) })
+      else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
       return DatabaseChoice(source.report, try substitution(by: source.report), [step])
     }.ordered { $0.index > $1.index }
@@ -250,19 +251,18 @@ extension PlanSearch {
     var plan = RepairPlan(report, on: fileSystem, .sound)
     (plan.database, plan.changes) = (database.source, database.changes)
     var (steps, lastIndex) = (database.steps, database.index)
-    if case .rebuilt = database.source, isLogUsable, !changesMembers, learnerRule == nil {
+    if database.isOfOwnLog, isLogUsable, !changesMembers, learnerRule == nil {
       plan.changes.add(logChanges.files)
       (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
     } else if report.kind == .dataDir {
-      let (log, logSteps) = try choice?.newLog?(database) ?? continuedLog(after: database)
+      let (log, logSteps) = try choice?.newLog?(database, isLinked) ?? continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
-      plan.wipedRanges = database.lostPages(entryCount: log.lastIndex - log.start.index)
-      let isOwn = database.steps.isEmpty && scope == .everything
+      plan.wipedRanges = database.lostPages(under: log)
+      let isOwn =
+        (database.steps.isEmpty || database.isJoined && isOwnDatabaseUsable) && scope == .everything
       let edits = isOwn ? pairEdits + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
-      let wiping =
-        plan.wipedRanges.isEmpty ? [] : [RepairStep.zeroFreePages(count: plan.wipedRanges.count)]
-      steps += edits.map(\.1) + logSteps + wiping
+      steps += edits.map(\.1) + logSteps
       if database.term ?? log.start.term != log.start.term { plan.edits.append(position(of: log)) }
       let hasStaleMember =
         (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)

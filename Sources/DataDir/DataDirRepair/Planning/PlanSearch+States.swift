@@ -7,15 +7,27 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
-internal import RepairAudit
+internal import ProofReading
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 internal import WALStore
 
 /// The keys from which a member that is alone goes on, with a new database and a new log.
 struct KeptState: Sendable {
+  enum Origin {
+    /// A sound database or the empty state, and entries, of these sources.
+    case files(Lineage)
+    /// The rows of a damaged database, up to their revision.
+    case rows(JoinedRows)
+    /// The newest value of each key that any page or entry has.
+    case salvage
+  }
+
   /// Which state of the cluster they are.
-  let claim: RepairResult.Claim
+  let state: RepairResult.State
+  /// Where they come from.
+  let origin: Origin
   /// Reads the keys.
   let read: @Sendable () throws -> ExportedKeys
 }
@@ -41,9 +53,13 @@ extension PlanSearch {
     }
     let keys = try read()
     guard !keys.lacksRows else { throw RepairRefusal.noDatabase(nil) }
-    let claim = RepairResult.Claim.earlier(revision: keys.revision, index: keys.index)
+    let kept = KeptState(
+      state: .earlier(revision: keys.revision, index: keys.index),
+      origin: .files(state.lineage),
+      read: read
+    )
     let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
-    return try plan(keeping: KeptState(claim: claim, read: read), at: keys.revision, step)
+    return try plan(keeping: kept, at: keys.revision, step)
   }
 
   /// Returns the newest state that the cluster had, and that the files prove complete.
@@ -51,31 +67,31 @@ extension PlanSearch {
   /// It is the end of what the log leads to, from its first entry or from a sound database; or the
   /// last revision at which the rows and entries of all sources leave no doubt about any key.
   ///
-  /// - Returns: The audited plan; nil if no state can be proven.
+  /// If nothing is proven, the most likely one is offered.
+  ///
+  /// - Returns: The plan; nil if there is no such state.
   /// - Throws: `FileError` if a file cannot be read.
   func consistentPlan() throws -> RepairPlan? {
     guard isAlone, scope == .everything, choice?.keepsWrongBackup != true else { return nil }
     var proposals = try replayProposals(trustsDatabase: true)
-    if let revision = try lineage.history().lastProvenRevision() {
-      proposals.append((revision, { try provenPlan(at: revision) }))
-    }
+    let inferred = try lineage.history().lastProvenRevision()
+    if let inferred { proposals.append((inferred, { try provenPlan(at: inferred) })) }
     let best = try newestProven(of: proposals)
     if let best, best.revision == proposals.map(\.revision).max() { return best.plan }
     // A value of the database may be wrong without a finding.
     let others = try replayProposals(trustsDatabase: false)
-    return try (newestProven(of: others.filter { $0.revision > best?.revision ?? 0 }) ?? best)?.plan
-  }
-
-  /// Returns the last revision of the WAL replay if all key versions are proven there; else nil.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  func exactRevision() throws -> Int64? {
-    try ifReached {
-      let end = try EarlierState(at: .end, of: lineage).read(in: fileSystem, progress: progress)
-      let state = EarlierState(at: .revision(end.revision), of: lineage)
-      var plan = try plan(keeping: state, on: fileSystem)
-      return try audit(&plan).isProven && !plan.doubtsVersions ? end.revision : nil
-    } ?? nil
+    let later = try newestProven(of: others.filter { $0.revision > best?.revision ?? 0 })
+    if let plan = (later ?? best)?.plan { return plan }
+    // Only some other file speaks against such a state.
+    for proposal in (proposals + others).ordered(by: { $0.revision > $1.revision }) {
+      guard let plan = try checked(proposal.plan), let proof = plan.proof else { continue }
+      if [.base, .link, .run, .result].allSatisfy({ proof.outcome(of: $0) == .holds }) {
+        return plan
+      }
+    }
+    let likely = try inferred.flatMap { revision in try checked { try provenPlan(at: revision) } }
+    let isMixed = likely?.losses.contains { if case .database = $0.subject { true } else { false } }
+    return likely?.proof?.outcome(of: .dissent) == .holds && isMixed == false ? likely : nil
   }
 
   private typealias Proposal = (revision: Int64, plan: () throws -> RepairPlan)
@@ -115,12 +131,19 @@ extension PlanSearch {
     return proposals
   }
 
-  /// Returns the newest proposal that passes the audit.
+  /// Returns the newest proposal that is proven to be a state of the cluster.
   private func newestProven(of proposals: [Proposal]) throws -> (revision: Int64, plan: RepairPlan)?
   {
-    for proposal in proposals.ordered(by: { $0.revision > $1.revision }) {
-      guard var plan = try ifReached(proposal.plan) else { continue }
-      if try audit(&plan).isProven { return (proposal.revision, plan) }
+    var open = proposals.ordered { $0.revision < $1.revision }
+    while let proposal = open.popLast() {
+      guard let plan = try checked(proposal.plan) else { continue }
+      if plan.proof?.grade != .unproven { return (proposal.revision, plan) }
+      // The rows before the first that is in doubt may still be proven.
+      guard plan.joinsKeys, let revision = plan.lastProvenRevision, revision < proposal.revision,
+        revision > 1
+      else { continue }
+      open = (open + [(revision, { try provenPlan(at: revision) })])
+        .ordered { $0.revision < $1.revision }
     }
     return nil
   }
@@ -137,7 +160,8 @@ extension PlanSearch {
     guard case .revision(let revision) = goal.moment,
       var plan = try ifReached({ try provenPlan(at: revision) })
     else { return nil }
-    return try audit(&plan).isProven ? plan : nil
+    try prove(&plan)
+    return plan.proof?.outcome(of: .base) == .holds ? plan : nil
   }
 
   /// Returns a plan for the newest proven revision if `other` ends before it; otherwise nil.
@@ -148,14 +172,29 @@ extension PlanSearch {
       revision - promise.revision > promise.lastIndex
         - min(promise.lastIndex, promise.consistentIndex)
     else { return nil }
-    return try newestProven(of: [(revision, { try provenPlan(at: revision) })])?.plan
+    return try checked { try provenPlan(at: revision) }
+  }
+
+  /// Returns a proposal with its proof; nil if the files do not lead there, or it is not safe.
+  private func checked(_ propose: () throws -> RepairPlan) throws -> RepairPlan? {
+    guard var plan = try ifReached(propose) else { return nil }
+    do { try prove(&plan) } catch is RepairRefusal { return nil }
+    return plan
   }
 
   /// Proposes to go on from a revision at which the sources prove every key.
   private func provenPlan(at revision: Int64) throws -> RepairPlan {
     let history = try lineage.history()
     let rows = try JoinedRows(history, of: lineage, at: history.moment(atRevision: revision))
-    let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
+    let compacted = lineage.own.compactRevision
+    let all = try JoinedRows(
+      history,
+      of: lineage,
+      at: history.moment(atRevision: revision),
+      compacted: compacted <= revision ? compacted : 1,
+      keeping: lineage.own
+    )
+    let state = KeptState(state: .earlier(revision: revision, index: nil), origin: .rows(all)) {
       [buckets = try smallBuckets()] in
       try rows.keys(buckets: buckets)
     }
@@ -177,7 +216,7 @@ extension PlanSearch {
       of: lineage,
       at: history.moment(atRevision: history.lastRevision)
     )
-    let state = KeptState(claim: .mixed) { [buckets = try smallBuckets()] in
+    let state = KeptState(state: .mixed, origin: .salvage) { [buckets = try smallBuckets()] in
       try rows.keys(buckets: buckets)
     }
     let keys = try state.read()

@@ -7,7 +7,8 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
-internal import RepairAudit
+internal import ProofReading
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 
@@ -19,8 +20,10 @@ struct PlanSearch {
     let verify: (FileChanges) throws -> TargetReport
     /// Checks only the database, which is quicker.
     let isDatabaseSound: (FileChanges) throws -> Bool
-    /// Finds out what the log leads to.
-    let rebuild: () throws -> DatabaseRebuild
+    /// Finds out what the log of a member leads to.
+    let rebuild: (Witnesses) throws -> DatabaseRebuild
+    /// Verifies a single database.
+    let open: (_ path: String) throws -> Witnesses?
   }
 
   /// The report on the damaged directory.
@@ -46,23 +49,26 @@ struct PlanSearch {
   /// What a plan may change.
   var scope: RepairScope { goal.scope }
 
+  private var ranking: PlanRanking { PlanRanking(lineage: lineage) }
   /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
-  /// The ways to repair the only voter so that its learners do not diverge, best first.
+  /// The ways to keep a result in step with the other members, best first.
   enum LearnerRule: CaseIterable { case takeEntries, remove }
   /// The rule of the current proposal; nil for none.
-  private(set) var learnerRule: LearnerRule?
+  var learnerRule: LearnerRule?
+  /// Whether the current proposal may join entries to a database that is kept without its WAL.
+  var isLinked = true
 
   /// The plan that loses least so far.
   private var least: RepairPlan?
-  /// The audit of this plan.
-  private var leastVerdict: LossAudit.Verdict?
-  /// How much this plan loses.
-  private var leastSizes = (certain: 0.0, possible: 0.0)
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
-  private(set) var auditor: LossAudit
+  /// The facts of all sources.
+  let pool: SourcePool
+  private(set) var claims: ClaimMaker
+  /// Whether records of other sources were put into the WAL.
+  private let isMended: Bool
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
@@ -72,6 +78,7 @@ struct PlanSearch {
   init(
     _ lineage: Lineage,
     _ goal: RepairGoal,
+    segments: [String],
     unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ checks: Checks,
@@ -85,8 +92,9 @@ struct PlanSearch {
     sources = lineage.relatives.compactMap(Source.init)
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
-    auditor = LossAudit(lineage)
-    (auditor.mayDropMembers, auditor.lastIndexBeforeMending) = (goal.goesOnAlone, unmended)
+    pool = SourcePool(lineage, goal, segments: segments, unmended: unmended, on: fileSystem)
+    claims = ClaimMaker(pool: pool, open: checks.open, isVouchedFor: goal.keptHistory == .wal)
+    isMended = unmended != nil
   }
 
   /// Returns the plan that the goal asks for, or the refusal.
@@ -101,9 +109,13 @@ struct PlanSearch {
     guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
     let consistent = try consistentPlan().map(withChoice)
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
-    if let consistent, case .earlier(let revision, _) = consistent.claim {
-      plan.consistent = ConsistentResult(revision: revision, losses: consistent.losses)
-      if consistent.doubtsVersions { plan.consistent?.exactRevision = try exactRevision() }
+    if let consistent, case .earlier(let revision, _) = consistent.state {
+      let grade = consistent.proof?.grade ?? .unproven
+      plan.consistent = ConsistentResult(
+        revision: revision,
+        grade: grade,
+        losses: consistent.losses
+      )
     }
     return plan
   }
@@ -133,48 +145,68 @@ struct PlanSearch {
       }
       return least ?? refused(refusal ?? lastRefusal)
     }
-    var (doubts, mended) = ([DataLoss](), RepairPlan?.none)
-    if !changesMembers, needsNoRepair, choice == nil {
-      var plan = RepairPlan(report, on: fileSystem, .sound)
-      plan.audit = auditor
-      let result = try plan.result(RepairPromise(report))
-      let losses = try auditor.verdict(on: result).losses
-      // The leader sends a member the entries that it lacks, if a quorum has them.
-      // A mended WAL is an exception: the audit of the written files would report these entries.
-      let needsEntries =
-        result.isAlone || auditor.commitWithoutQuorum > result.lastIndex
-        || auditor.lastIndexBeforeMending != nil
-      doubts = losses.filter { needsEntries || !$0.isOfEntries }
-      if doubts.isEmpty { return plan }
-      // A sound member can stay as it is; one whose log had to be mended needs a result.
-      if auditor.lastIndexBeforeMending != nil,
-        result.isAlone || !losses.contains(where: \.splitsCluster)
-      {
-        plan.losses = losses
-        mended = plan
-      }
-      if case .unusedSource(let path) = doubts[0].subject {
-        return mended ?? refused(.unprovenSource(path))
-      }
-    }
-    try searchFiles()
-    if scope == .everything, needsNewDatabase { try searchNewDatabases() }
-    // Of another host, single rows are fetched rather than the whole database.
-    if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
-    if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
-    if doubts.isEmpty, let plan = try least.flatMap(provenPlan(laterThan:)) { least = plan }
+    guard !changesMembers, needsNoRepair, choice == nil else { return try repair() }
+    return try planForSoundMember()
+  }
+
+  /// Returns the repair that loses least, for files that cannot stay as they are.
+  private mutating func repair() throws -> RepairPlan {
+    try searchDatabases()
+    if scope == .everything, !isSettled { try searchKeys() }
+    if let plan = try least.flatMap(provenPlan(laterThan:)) { least = plan }
     // Such a repair would only write the wrong values again.
-    if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
+    if isOnlyChangedSinceDigest, !isSettled || least?.keepsOwnRows == true, !changesMembers,
+      sources.isEmpty
+    {
       return refused(.noRightValue)
     }
-    if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
+    return least ?? refused(refusal ?? lastRefusal)
+  }
+
+  /// Lets a member on which etcd serves stay as it is, unless some file shows what it lacks.
+  private mutating func planForSoundMember() throws -> RepairPlan {
+    var plan = RepairPlan(report, on: fileSystem, .sound)
+    let hasSigns = report.findings.contains { $0.severity > .notice } || !report.digests.isEmpty
+    guard isMended || hasSigns || !lineage.relatives.isEmpty else { return plan }
+    let claim = try claims.claim(of: plan, RepairPromise(report))
+    let proof = try plan.take(
+      claim,
+      in: pool,
+      without: isMended ? [] : try pool.pathsBesideSoundMember()
+    )
+    let doubts = isMended ? plan.losses : plan.losses.filter { ranking.isDoubt($0, by: proof) }
+    guard let doubt = doubts.first else {
+      if !isMended, let path = try pool.pathOfLaterRows(than: claim.start.revision) {
+        return refused(.unprovenSource(path))
+      }
+      return isMended ? plan : RepairPlan(report, on: fileSystem, .sound)
+    }
+    // A sound member can stay as it is; one whose log had to be mended needs a result.
+    let canStay = claim.result.isAlone || !doubts.contains(where: \.splitsCluster)
+    let mended = isMended && canStay ? plan : nil
+    for case .unusedSource(let path) in doubts.map(\.subject) {
+      return mended ?? refused(.unprovenSource(path))
+    }
+    try searchDatabases()
+    if let least,
+      !least.losesData || doubts.contains(where: \.isOfEntries)
+        || ranking.prefers(least, to: plan)
+    {
       return least
     }
-    let doubt = scope == .log && sources.isEmpty && lineage.own.isDamaged ? nil : doubts.first
-    let reason: RepairRefusal? = doubt.map {
-      $0.isOfEntries && auditor.lastIndexBeforeMending != nil ? .wouldForget($0) : .undecided($0)
+    if let mended { return mended }
+    guard scope == .everything || !sources.isEmpty || !lineage.own.isDamaged else {
+      return refused(refusal ?? lastRefusal)
     }
-    return mended ?? refused(reason ?? refusal ?? lastRefusal)
+    return refused(doubt.isOfEntries && isMended ? .wouldForget(doubt) : .undecided(doubt))
+  }
+
+  private mutating func searchDatabases() throws {
+    try searchFiles()
+    guard scope == .everything else { return }
+    if needsNewDatabase { try searchNewDatabases() }
+    // Of another host, single rows are fetched rather than the whole database.
+    if !isSettled { try search(databasesOfPeers(areFar: true)) }
   }
 
   private var needsNoRepair: Bool {
@@ -197,7 +229,7 @@ struct PlanSearch {
     return !errors.isEmpty && errors.allSatisfy { $0.problem == .rowChangedSinceDigest }
   }
 
-  private var isSettled: Bool { least?.losses.isEmpty == true && least?.repeatsDowngrade == false }
+  private var isSettled: Bool { least?.losesData == false && least?.repeatsDowngrade == false }
 
   /// Whether the database is why there is no plan without a loss.
   private var needsNewDatabase: Bool {
@@ -222,6 +254,10 @@ struct PlanSearch {
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
     if !isSettled, scope == .everything {
       older = try olderState()
+      claims.older = try older.flatMap { older in
+        let view = ChangedView(base: fileSystem, changes: older.changes)
+        return try older.report.flatMap { try Witnesses($0, on: view, progress: progress) }
+      }
       // Do not reuse a file whose free pages show lost writes: `verify` would report them again.
       let isOutrun = older?.report?.findings.contains { $0.problem == .commitBeyondLog }
       if let older, isOutrun != true || !isAlone { databases.append(older) }
@@ -231,18 +267,14 @@ struct PlanSearch {
   }
 
   private mutating func search(_ databases: [DatabaseChoice]) throws {
-    var usable: [DatabaseChoice] = []
-    for database in databases where !isSettled {
-      guard try continueLog(on: database) else { continue }
-      usable.append(database)
-      guard !database.steps.isEmpty else { continue }
+    for database in databases where !isSettled && !database.steps.isEmpty {
       try checkAgainstLog(database)
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
-    for database in usable { try consider { try $0.plan(with: database) } }
+    for database in databases { try consider { try $0.plan(with: database) } }
   }
 
-  /// Checks another source's database against the member's WAL, and passes errors to the audit.
+  /// Checks another source's database against the member's WAL, and keeps what that finds.
   private mutating func checkAgainstLog(_ database: DatabaseChoice) throws {
     guard report.kind == .dataDir, let path = database.changes.substitutes.values.first else {
       return
@@ -252,55 +284,34 @@ struct PlanSearch {
     // If the database is ahead of this member's WAL, use the report on its source instead.
     let isLogged = database.index <= parts.wal?.lastValidIndex ?? 0
     let checked = isLogged ? try checks.verify(changes) : database.report
-    auditor.refuted += [checked.flatMap { RefutedDatabase(at: path, $0) }].compactMap { $0 }
-  }
-
-  /// Replays the WAL on another source's database for the audit, if it is behind the damaged one.
-  ///
-  /// - Returns: False if an entry cannot be applied to it, so that it must not be proposed.
-  private mutating func continueLog(on database: DatabaseChoice) throws -> Bool {
-    guard lineage.own.damage.mayHaveMisled, let applied = lineage.own.consistentIndex,
-      database.index < applied, auditor.continued[database.index] == nil,
-      let path = database.changes.substitutes.values.first
-    else { return true }
-    do {
-      auditor.continued[database.index] = try ReplayedState.changes(
-        of: parts.layout,
-        to: path,
-        after: database.index,
-        through: applied,
-        in: fileSystem,
-        progress: progress
-      )
-    } catch let error as ReplayError {
-      refusal = refusal ?? .noDatabase(error)
-      return false
-    }
-    return true
+    claims.findings[path] = checked.map { database.faults(in: $0, beyond: report) }
   }
 
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
   private mutating func searchReplay() throws -> ReplayError? {
     guard report.kind == .dataDir, rebuild == nil else { return nil }
-    do { rebuild = try checks.rebuild() } catch let error as ReplayError { return error }
-    if let rebuild, rebuild.lastIndex > 0 {
-      auditor.replay = ReplayedLog(
-        rowSums: rebuild.rowSums,
-        index: rebuild.lastIndex,
-        buckets: rebuild.smallBuckets.mapValues(\.byKey)
-      )
-      try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
+    var failure: ReplayError?
+    // A log from entry 1 is a base also if it is that of another member.
+    for source in lineage.logs where !isSettled && (source === lineage.own || !source.isFar) {
+      guard try source === lineage.own || source.log().isFounding else { continue }
+      do {
+        let found = try checks.rebuild(source)
+        if source === lineage.own { rebuild = found }
+        var database = DatabaseChoice(found)
+        database.isOfOwnLog = source === lineage.own
+        if found.lastIndex > 0 { try consider { try $0.plan(with: database) } }
+      } catch let error as ReplayError {
+        failure = source === lineage.own ? error : failure
+      }
     }
-    return nil
+    return failure
   }
 
   /// Tries to build a database from a WAL replay, then from the backup that the member was restored
   /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
-    // An unproven backup is reported as doubtful anyway, so it needs no replay.
-    let hasProven = sources.contains { $0.relative.use == .origin(isProven: true) }
-    for origin in isSettled ? [] : try origins() where try !hasProven || continueLog(on: origin) {
+    for origin in isSettled ? [] : try origins() {
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
@@ -314,7 +325,7 @@ struct PlanSearch {
       try consider { try $0.joinedPlan(primary) }
     }
     // A join drops rows to fit the WAL. If the consistent index is outside the WAL, try keeping all.
-    if isAlone, !lineage.own.isDamaged, leastVerdict?.droppedKeyCount ?? 0 > 0,
+    if isAlone, !lineage.own.isDamaged, least?.droppedKeyCount ?? 0 > 0,
       let database = DatabaseChoice(report), parts.wal?.term(at: database.index) == nil,
       lineage.own.damage.skippedRestore == nil
     {
@@ -332,7 +343,7 @@ struct PlanSearch {
   private mutating func searchKeys() throws {
     // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
     if let least, isOwnDatabaseUsable || !least.dropsLogForOlderDatabase {
-      let droppedKeyCount = leastVerdict?.droppedKeyCount ?? 0
+      let droppedKeyCount = least.droppedKeyCount
       guard lineage.own.isDamaged, droppedKeyCount > 0,
         try droppedKeyCount * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
       else { return }
@@ -343,38 +354,23 @@ struct PlanSearch {
     (least, refusal) = (least ?? other.plan, refusal ?? other.refusal)
   }
 
-  /// Has a proposal audited, unless a plan without a loss is known.
+  /// Has a proposal checked, unless a plan without a loss is known.
   private mutating func consider(_ propose: (PlanSearch) throws -> RepairPlan?) throws {
     guard !isSettled else { return }
     do {
-      guard var plan = try propose(self) else { return }
-      var verdict = try audit(&plan)
-      for rule in LearnerRule.allCases where leavesLearnersApart(plan) {
-        var search = self
-        search.learnerRule = rule
-        guard let other = try propose(search) else { return }
-        plan = other
-        verdict = try audit(&plan)
-      }
-      if case .joined(let rows) = plan.database,
+      guard var plan = try proven(propose) else { return }
+      if case .joined(let rows) = plan.database, plan.losesData,
         rows.lacksHistory || plan.losses.contains(where: \.leavesGaps)
       {
         try plan.compact()
-        _ = try audit(&plan)
       }
+      guard let least else { return self.least = plan }
       // Old snapshots and segments would go on showing the entries that are lost.
-      let leavesMarks = least.map {
-        $0.log == nil && plan.log != nil && $0.losses.contains(where: \.isOfEntries)
-          && $0.losses == plan.losses
-      }
-      // A key that is missing weighs more than one that is in doubt.
-      var sizes = DataLoss.sizes(of: plan.losses)
-      sizes.certain += Double(verdict.omittedKeyCount)
-      let savesDowngrade =
-        least?.repeatsDowngrade == true && !plan.repeatsDowngrade && sizes == leastSizes
-      if leavesMarks == true || savesDowngrade || least == nil || sizes < leastSizes {
-        (least, leastSizes, leastVerdict) = (plan, sizes, verdict)
-      }
+      let leavesMarks =
+        try least.log == nil && plan.log != nil && least.losses.contains(where: \.isOfEntries)
+        && pool.all()[0].snapshotIndex > plan.log?.lastIndex ?? 0
+        && least.losses == plan.losses
+      if leavesMarks || ranking.prefers(plan, to: least) { self.least = plan }
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason
     }

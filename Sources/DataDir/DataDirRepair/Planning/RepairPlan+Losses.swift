@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import EtcdMessages
 internal import Findings
+internal import RepairProof
 internal import SchemaFormat
 
 /// What a search asks about a plan and its losses.
@@ -22,6 +23,34 @@ extension RepairPlan {
     return steps.contains { step in
       if case .provenKeys = step { true } else if case .salvageKeys = step { true } else { false }
     }
+  }
+
+  /// Whether it takes a backup as the database with which a restore began the WAL.
+  package var restoresAgain: Bool {
+    guard case .repair(let steps, _) = verdict else { return false }
+    return steps.contains { if case .restoreAgain = $0 { true } else { false } }
+  }
+
+  /// The revision before the first whose rows are missing or in doubt; nil if there is none.
+  var lastProvenRevision: Int64? {
+    proof?.objections(to: .base).compactMap { objection in
+      switch objection.subject {
+      case .revisions(let ranges, _), .unreadableRows(let ranges):
+        ranges.first.map { $0.lowerBound - 1 }
+      case _: nil
+      }
+    }.min()
+  }
+
+  /// Number of keys whose newest row the member's own pages have, and the result has not.
+  var droppedKeyCount: Int {
+    let objections = [.end, .dissent].flatMap { proof?.objections(to: $0) ?? [] }.filter {
+      if case .revisions = $0.subject { return $0.path == path }
+      return $0.subject == .rows(of: report.parts?.layout.database?.path ?? path)
+    }
+    // Rows of another history than the WAL are not worth a salvage.
+    if case .rebuilt = database, proof?.outcome(of: .dissent) == .fails { return 0 }
+    return Set(objections.flatMap(\.keys)).count
   }
 
   /// Whether the result needs one start of a later release than the member runs.
@@ -48,6 +77,7 @@ extension RepairPlan {
     verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
     edits.append(.compact(revision: promise.revision))
     guard case .joined(var joined) = database else { return }
+    uncompacted = database
     joined.dropRowsBeforeGaps()
     database = .joined(joined)
   }

@@ -2,9 +2,11 @@ internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
-package import Environment
+internal import Environment
 package import Findings
-internal import RepairAudit
+internal import Histories
+internal import ProofReading
+package import RepairProof
 internal import Replay
 internal import WALStore
 
@@ -24,10 +26,10 @@ package struct RepairPromise: Equatable, Sendable {
 package struct ConsistentResult: Equatable, Sendable {
   /// Its revision; the repaired member goes on at a far higher one.
   package var revision: Int64
+  /// Whether that is proven, or only likely.
+  package var grade: Proof.Grade
   /// What it gives up.
   package var losses: [DataLoss]
-  /// If this state has unproven key versions: an earlier revision where all are proven, or nil.
-  package var exactRevision: Int64?
 }
 
 /// The choice between the history of the database and that of the WAL.
@@ -110,10 +112,12 @@ package struct RepairPlan: Sendable {
   package internal(set) var goal = RepairGoal()
   /// The decision.
   package var verdict: Verdict
-  /// What the audit has found missing or in doubt in the result.
+  /// What is proven of the result; nil for a refusal, and for a member that nothing speaks against.
+  package internal(set) var proof: Proof?
+  /// What that proof rests on.
+  package internal(set) var basis: ProofBasis?
+  /// What the result lacks or may have wrong, by that proof.
   package internal(set) var losses: [DataLoss] = []
-  /// The keys that change because other sources outvote the member, in order.
-  package internal(set) var outvotedKeys: [[UInt8]] = []
   /// The second result where something is lost: the newest state that the cluster really had.
   package internal(set) var consistent: ConsistentResult?
   /// What became of each further path.
@@ -134,13 +138,12 @@ package struct RepairPlan: Sendable {
   var wipedRanges: [Range<Int>] = []
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
-  /// The first entry of the old log after the changes; nil if they do not touch it.
-  var firstIndex: UInt64?
-
   /// Segments that the reader has from other sources, as a whole or in part.
   var mendedPaths: Set<String> = []
-  /// Compares a result with the sources; nil for a refusal.
-  var audit: LossAudit?
+  /// The database before old rows were left out for a compaction; nil if there is none.
+  var uncompacted: DatabaseSource?
+  /// The rows and entries of what is repaired; nil without a proof.
+  var own: Witnesses?
   /// Reads the sources, also around bad sectors.
   let reader: any FileSystem
 
@@ -163,43 +166,30 @@ package struct RepairPlan: Sendable {
   }
 
   /// Which state of the cluster the result is.
-  var claim: RepairResult.Claim {
-    if case .keys(let state) = database { state.claim } else { .latest }
+  var state: RepairResult.State {
+    if case .keys(let kept) = database { kept.state } else { .latest }
   }
 
-  /// Whether something is lost that the directory may hold.
-  package var losesData: Bool { !losses.isEmpty }
+  /// Whether the rows of the database stay as they are.
+  var keepsOwnRows: Bool {
+    guard case .file = database, let path = report.parts?.layout.database?.path else {
+      return false
+    }
+    return changes.patches[path] == nil && changes.substitutes[path] == nil
+  }
 
-  /// Whether `version` and `create_revision` of some keys are not proven.
-  var doubtsVersions: Bool { losses.contains { $0.subject == .keptRows(.version) } }
+  /// Whether it is not proven that the result has all that the directory may hold.
+  package var losesData: Bool { proof.map { $0.grade != .whole } ?? false }
+
+  /// The keys that change although no entry shows the member's value to be wrong, in order.
+  package var outvotedKeys: [[UInt8]] {
+    let isOwn = proof?.objections(to: .dissent).contains { $0.path == path } == true
+    return isOwn ? losses.filter { $0.subject == .keptRows(.disputed) }.flatMap(\.keys) : []
+  }
 
   /// The keys that are lost or in doubt, as far as any source names them, in order.
   package var affectedKeys: [[UInt8]] {
     Set(losses.filter(\.isOfKeys).flatMap(\.keys)).sorted { $0.lexicographicallyPrecedes($1) }
-  }
-
-  /// Returns the keys of the result that a lost revision may have changed or deleted, in order.
-  ///
-  /// - Throws: `FileError` or `ReplayError`.
-  package func staleKeys() throws -> [[UInt8]] {
-    guard case .repair(_, let promise) = verdict, let count = losses.map(\.olderKeyCount).max(),
-      count > 0
-    else { return [] }
-    return try result(promise).oldestKeys(count: count)
-  }
-
-  /// Returns the keys that the old database has lost or has wrong, and the result has.
-  ///
-  /// - Throws: `FileError` or `ReplayError`.
-  package func mendedKeys(progress: any ProgressSink) throws -> [[UInt8]] {
-    guard case .repair(_, let promise) = verdict else { return [] }
-    let renewed: [(key: [UInt8], revision: Int64)]? =
-      switch database {
-      case .rebuilt(let rebuild): rebuild.renewedKeys
-      case .joined(let joined): try joined.renewedKeys()
-      case .file, .keys: nil
-      }
-    return try audit?.mendedKeys(of: try result(promise), among: renewed) ?? []
   }
 
   /// Whether the disk could not read a part of a source, so that its files must not stay in use.
@@ -233,9 +223,6 @@ extension TargetReport {
   /// Whether an error is about the database and not only about how it fits the log.
   var concernsDatabase: Bool { rootFindings.contains(where: \.concernsDatabase) }
 
-  /// The findings that do not follow from others.
-  var rootFindings: [Finding] { groups.flatMap(\.causes) }
-
   /// The first error; nil if there is none.
   var firstError: Finding? { findings.first { $0.severity == .error } }
 
@@ -249,15 +236,6 @@ extension TargetReport {
   /// Whether etcd finds no data in the directory, and starts a new cluster.
   var startsEmpty: Bool {
     firstError == nil && relevantStart.contains { $0.outcome == .startsNewCluster }
-  }
-
-  /// The release whose files fit the directory.
-  var release: WALRelease {
-    switch facts.etcdVersion {
-    case "3.0", "3.1", "3.2", "3.3", "3.4": .v3_4
-    case "3.5", "3.6", nil: .v3_5
-    default: .v3_7
-    }
   }
 
   /// Whether there is no error, and a server of the release that wrote the directory serves

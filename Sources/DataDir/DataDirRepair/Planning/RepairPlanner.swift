@@ -5,15 +5,16 @@ internal import DataDirReading
 package import Environment
 internal import Findings
 internal import Histories
-internal import RepairAudit
+internal import ProofReading
+internal import RepairProof
 package import Replay
 internal import SchemaFormat
 internal import SnapFormat
 
 /// Plans the repair of a data directory, or of a single database.
 ///
-/// A ``PlanSearch`` proposes results, those that change least first. The `LossAudit` compares each
-/// with all sources. The first one that loses nothing is the plan, or else the one that loses least.
+/// A ``PlanSearch`` proposes results, those that change least first. A `Proof` holds each to
+/// all sources. The first one that loses nothing is the plan, or else the one that loses least.
 package struct RepairPlanner<Runner: WorkRunner> {
   private let fileSystem: SectorSkippingFileSystem
   private let runner: Runner
@@ -63,9 +64,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
     )
     report.addUnreadableSectors(of: fileSystem)
     try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
-    // No leader will send again what it has sent to a member that goes on alone.
-    let received = goal.goesOnAlone ? report.parts?.unusedDatabases ?? [] : []
-    others += received.map(\.path).filter { !others.contains($0) }
     let reports = try others.map { other in
       var found = try reading(other) { try fileSystem.verify(other, runner, progress).report }
       found.addUnreadableSectors(of: fileSystem)
@@ -95,6 +93,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     guard kinds.contains(report.kind),
       var own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
+    let others = others + (try leftovers(of: report, beside: others, goal))
     let audit = ReplayAudit(fileSystem, runner: runner, showsContents: false, progress: progress)
     let sources = try others.map { other in
       try Witnesses(other, on: fileSystem, runner: runner, progress: progress)
@@ -118,13 +117,14 @@ package struct RepairPlanner<Runner: WorkRunner> {
       (files, lineage, finished) = (mended.files, mended.lineage, mended.replay)
     }
     let unmended = mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd
-    var search = try search(lineage, backup, unmended: unmended, on: files, &finished, goal)
+    var search = try search(lineage, backup, loose, unmended: unmended, on: files, &finished, goal)
     var plan: RepairPlan
     do {
       if case (let choice, var kept)? = try search.historyChoice(view) {
         search = try self.search(
           kept.lineage,
           backup,
+          loose,
           unmended: unmended,
           on: kept.files,
           &kept.replay,
@@ -145,6 +145,29 @@ package struct RepairPlanner<Runner: WorkRunner> {
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
     return plan
+  }
+
+  /// Verifies the databases that etcd ignores, in the directories that a repair gives up.
+  private func leftovers(of own: TargetReport, beside others: [TargetReport], _ goal: RepairGoal)
+    throws -> [TargetReport]
+  {
+    guard goal.scope == .everything, goal.goesOnAlone || !own.needsNoRepair else { return [] }
+    let members = ([own] + (goal.goesOnAlone ? others : [])).filter { $0.origin == nil }
+    let paths = members.compactMap(\.parts).flatMap { parts in
+      let folder = parts.layout.snap?.path ?? parts.layout.path
+      return parts.unusedDatabases.map(\.path)
+        + (parts.snap?.files ?? []).filter { $0.kind == .defragmentation }.map {
+          "\(folder)/\($0.name)"
+        }
+    }
+    return try Set(paths).subtracting(others.map(\.path)).sorted().compactMap { path in
+      do {
+        return try fileSystem.verify(path, runner, progress).report
+      } catch is NotEtcd {
+        // It has no page of a database, as when a crash came right after it was created.
+        return nil
+      }
+    }
   }
 
   /// Verifies a directory again, as it would be after some changes.
@@ -179,6 +202,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
   private func search(
     _ lineage: Lineage,
     _ backup: BaseBackup?,
+    _ segments: [String],
     unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
@@ -202,14 +226,22 @@ package struct RepairPlanner<Runner: WorkRunner> {
       return result
     } isDatabaseSound: { changes in
       try isDatabaseSound(layout, ChangedView(base: fileSystem, changes: changes), replay)
-    } rebuild: {
+    } rebuild: { source in
       defer { replay = nil }
-      return try Replayer(fileSystem, runner: runner, progress: progress)
-        .rebuild(layout, path: path, continuing: replay, flags: goal.flags)
+      return try Replayer(fileSystem, runner: runner, progress: progress).rebuild(
+        source.layout,
+        path: source.path,
+        continuing: source.path == path ? replay : nil,
+        flags: goal.flags
+      )
+    } open: { file in
+      let report = try fileSystem.verify(file, runner, progress).report
+      return try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     }
     return try PlanSearch(
       lineage,
       goal,
+      segments: segments,
       unmended: unmended,
       on: fileSystem,
       checks,
@@ -258,8 +290,8 @@ extension RepairPlan {
 
   /// Returns the last revision whose writes the result keeps, without any revision bump.
   private func lastKeptRevision(of lineage: Lineage) throws -> Int64 {
-    if case .earlier(let revision, _) = claim { return revision }
-    guard claim == .latest, case .repair(_, let promise) = verdict else {
+    if case .earlier(let revision, _) = state { return revision }
+    guard state == .latest, case .repair(_, let promise) = verdict else {
       return try lineage.history().lastRevision
     }
     return promise.revision
@@ -329,7 +361,7 @@ extension RepairPlan {
       try end > lastKeptRevision(of: lineage)
     {
       reason? += "; it goes on to revision \(end), so if it is, a restore of it keeps more"
-    } else if goal.goesOnAlone, audit?.laggingWitnessPaths.contains(path) == true {
+    } else if goal.goesOnAlone, proof?.laggingPaths.contains(path) == true {
       reason =
         "it is behind, and the plan assumes that its member never got further; if it is an old "
         + "copy, leave it out, because that member may have later writes"

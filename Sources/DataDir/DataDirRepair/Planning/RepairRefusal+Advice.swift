@@ -38,6 +38,9 @@ extension RepairRefusal {
         + "; or keep the most data, without --consistent: "
         + plan.command(with: named) { $0.isConsistent = false }
     case .unprovenSource(let other): return plan.advice(onUnproven: other, orElse: further)
+    case .originUnproven:
+      return "if you know it, name only that backup, and say so: "
+        + "\(plan.command(with: named) { $0.keptHistory = .wal }); or \(plan.adviceWithOrWithoutOthers)"
     case .behindBackup:
       return "let it go on alone with these writes, and then add the others anew: \(alone)"
     case .newLog: return "do not start it; this says how to repair or replace it: \(verify)"

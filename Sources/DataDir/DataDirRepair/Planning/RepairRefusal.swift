@@ -19,6 +19,8 @@ package enum RepairRefusal: Error, Sendable {
   case noStateProven
   /// The member is sound, but a source that may be of its history has later writes.
   case unprovenSource(String)
+  /// A member of several would begin with a backup that may not be the one which was restored.
+  case originUnproven
   /// The member is sound, but the named members do not have one history that a quorum can keep.
   case historiesDiffer
   /// The files are sound, but the member was wiped or restored while the others kept their WALs.
@@ -83,6 +85,7 @@ package enum RepairRefusal: Error, Sendable {
     case .indexUnreadable:
       "the database is damaged, and no page of it tells which entries it has applied"
     case .noStateProven: "the files prove no state complete that the cluster had"
+    case .originUnproven: "nothing proves which backup was restored"
     case .unprovenSource(let path):
       "\(shown(path)) has later writes, and nothing proves whether it is of this history"
     case .behindBackup(let path):

@@ -6,7 +6,7 @@ internal import SchemaFormat
 
 /// One step of a repair.
 ///
-/// No step says what it loses: the audit of the result does.
+/// No step says what it loses: the proof of the result does.
 package enum RepairStep: Equatable, Sendable {
   /// Where the entries of a new log come from.
   package enum Entries: Equatable, Sendable {
@@ -174,7 +174,7 @@ extension RepairStep {
         + (path.map(shown) ?? "the WAL")
     case .provenKeys(let revision):
       return
-        "writes a database with the keys of revision \(revision), up to which no row is missing"
+        "writes a database with the keys of revision \(revision), from rows and entries"
     case .salvageKeys(let count):
       return
         "writes a database with the newest value that can be read of \(countedGrouped(count, "key"))"

@@ -53,13 +53,6 @@ struct PeerLog {
     (parts, self.wal, self.metadata) = (source.parts, wal, metadata)
   }
 
-  /// Whether another log is more up to date, and may have other entries in place of the last ones.
-  ///
-  /// This is then the log of a former leader, whose last entries were never committed.
-  func mayBeOverwritten(by other: PeerLog) -> Bool {
-    other.lastEntry.term > lastEntry.term && other.wal.term(at: lastEntry.index) != lastEntry.term
-  }
-
   /// Term and index of the last entry; the greater one is more up to date.
   ///
   /// > Source: Raft, section 5.4.1.
@@ -67,17 +60,5 @@ struct PeerLog {
     let index = wal.entries.lastIndex
     let snapshot = wal.snapshots.last { $0.snapshot.index == index }?.snapshot
     return (wal.term(at: index) ?? snapshot?.term ?? 0, index)
-  }
-}
-
-extension DirectoryParts {
-  /// Reads the log once, from the segment with an index on if one is given; nil if there is none.
-  func entries(from index: UInt64? = nil, on fileSystem: any FileSystem) throws(FileError) -> (
-    log: EntryLog, survey: LogSurvey
-  )? {
-    guard wal?.segments.isEmpty == false, let path = layout.wal?.path else { return nil }
-    let directory = try WALDirectory(fileSystem: fileSystem, path: path)
-    let log = EntryLog(index.map(directory.beginning) ?? directory, in: fileSystem)
-    return (log, try log.survey())
   }
 }

@@ -6,6 +6,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Histories
 internal import ProtoWire
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 internal import SnapFormat
@@ -32,8 +33,8 @@ struct ContinuedLog {
   private(set) var state: HardState
   /// The members after entry `start`.
   let membership: Membership
-  /// The old log, and which of its entries count if there is a snapshot at `start`; nil for none.
-  private(set) var entries: (log: EntryLog, survey: LogSurvey)?
+  /// The run that ends with its entries; empty if it has none.
+  private(set) var entries: Run
   /// Index of the last entry.
   private(set) var lastIndex: UInt64
   /// The release that will start with the files.
@@ -51,26 +52,25 @@ struct ContinuedLog {
   /// by mistake, etcd does not start, instead of applying later writes to the old keys.
   mutating func skipIndex() {
     start.index = lastIndex + 1
-    (lastIndex, state.commit, entries) = (start.index, start.index, nil)
+    (lastIndex, state.commit, entries) = (
+      start.index, start.index, Run(endingAt: 0, in: nil, among: [])
+    )
   }
 
   /// Returns the lower of the voter counts at the commit index and at the last entry.
   ///
   /// A single voter commits a member addition alone. So does `--force-new-cluster` for removals.
-  func remainingVoterCount() throws(FileError) -> Int {
+  func remainingVoterCount() throws -> Int {
     var voters = Set(confState.voters)
     var committedCount = voters.count
-    guard !dropsMemberChanges, let entries else { return voters.count }
-    try entries.log.forEach(of: entries.survey) { entry, data, _ in
-      guard entry.index <= lastIndex else { return false }
-      if entry.index > start.index, entry.type == .confChange,
-        let change = ConfChange(ifValid: data.array())
-      {
-        if change.type == .removeNode { voters.remove(change.nodeID) }
-        if change.type == .addNode { voters.insert(change.nodeID) }
-        if entry.index <= state.commit { committedCount = voters.count }
+    guard !dropsMemberChanges else { return voters.count }
+    try entries.forEach(after: start.index) { entry, data in
+      guard entry.type == .confChange, let change = ConfChange(ifValid: data.array()) else {
+        return
       }
-      return true
+      if change.type == .removeNode { voters.remove(change.nodeID) }
+      if change.type == .addNode { voters.insert(change.nodeID) }
+      if entry.index <= state.commit { committedCount = voters.count }
     }
     return min(committedCount, voters.count)
   }
@@ -97,7 +97,7 @@ struct ContinuedLog {
       // A server ignores the record unless a hard state says that it is committed.
       try log.save(WALSnapshot(index: start.index, term: start.term, confState: confState))
     }
-    if let entries { try copy(entries.log, entries.survey, to: log) }
+    try copyEntries(to: log)
     try log.save(state, [])
     log.requireSync()
     try log.sync()
@@ -105,39 +105,23 @@ struct ContinuedLog {
   }
 
   /// Appends the entries in pieces, so that little memory is needed.
-  private func copy(
-    _ source: EntryLog,
-    _ survey: LogSurvey,
-    to log: WAL
-  ) throws {
+  private func copyEntries(to log: WAL) throws {
     let pieceByteCount = 1 << 20
-    var entries: [Entry] = []
-    var byteCount = 0
-    var next = start.index + 1
-    var failure: WALError?
-    let isAsSurveyed = try source.forEach(of: survey) { entry, data, _ in
-      guard entry.index <= lastIndex else { return false }
-      guard entry.index >= next else { return true }
-      next = entry.index + 1
-      entries.append(
+    var (piece, byteCount) = ([Entry](), 0)
+    let last = try entries.forEach(after: start.index) { entry, data in
+      piece.append(
         dropsMemberChanges && entry.type != .normal
           ? Entry(term: entry.term, index: entry.index, data: nil)
           : Entry(type: entry.type, term: entry.term, index: entry.index, data: data.array())
       )
       byteCount += data.byteCount
-      guard byteCount >= pieceByteCount else { return true }
-      do throws(WALError) {
-        try log.save(nil, entries)
-        try log.sync()
-      } catch {
-        failure = error
-      }
-      (entries, byteCount) = ([], 0)
-      return failure == nil
+      guard byteCount >= pieceByteCount else { return }
+      try log.save(nil, piece)
+      try log.sync()
+      (piece, byteCount) = ([], 0)
     }
-    if let failure { throw failure }
-    guard isAsSurveyed, next == lastIndex + 1 else { throw RepairError.logChanged }
-    try log.save(nil, entries)
+    guard last == lastIndex else { throw RepairError.logChanged }
+    try log.save(nil, piece)
   }
 
   // MARK: - Snapshot

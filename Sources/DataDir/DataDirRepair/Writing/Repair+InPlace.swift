@@ -2,7 +2,7 @@ internal import DataDirCheck
 internal import DataDirReading
 package import DataDirWriting
 internal import Environment
-package import Findings
+internal import Findings
 
 extension Repair {
   /// Repairs the directory itself.
@@ -13,14 +13,11 @@ extension Repair {
   /// change it and there is no room for a copy. What a symbolic link leads to stays on its disk.
   ///
   /// - Parameter room: Number of bytes that are free on the disk.
-  /// - Returns: Where everything is, and the losses that the audit has found in the written files.
+  /// - Returns: Where everything is.
   /// - Throws: `FileError`, ``RepairError``, or the error of what is written anew.
   /// - Precondition: The plan is a repair of a data directory.
   @discardableResult
-  package func replaceMember(room: Int = .max) throws -> (
-    member: ReplacedMember, losses: [DataLoss]
-  ) {
-    var losses: [DataLoss] = []
+  package func replaceMember(room: Int = .max) throws -> ReplacedMember {
     let (promise, parts) = details
     let lock = try lockDatabase(.exclusive)
     defer { lock?.unlock() }
@@ -30,9 +27,9 @@ extension Repair {
     if plan.hasUnreadableSectors { shared = .none }
     let database = try writeFiles(to: exchange.path, log: exchange.logPath, shared: shared)
     var result = try exchange.complete(like: try ownership(parts, exchange.member)) { path in
-      losses = try verify(path, promise, syncing: database)
+      try verify(path, promise, syncing: database)
     }
     result.isOldKept = shared != .withDatabase
-    return (result, losses)
+    return result
   }
 }

@@ -6,8 +6,9 @@ internal import DataDirReading
 internal import DataDirWriting
 package import Environment
 internal import EtcdMessages
-package import Findings
-internal import RepairAudit
+internal import Findings
+internal import Histories
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 
@@ -37,20 +38,17 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   /// Writes the repaired directory, or the repaired database if the source is a single file.
   ///
   /// - Parameter target: Path of the new directory or file; nothing may exist there.
-  /// - Returns: The losses that the audit has found in the written files.
   /// - Throws: `FileError`, ``RepairError``, or the error of what is written anew.
   /// - Precondition: The plan is a repair.
-  @discardableResult
-  package func write(to target: String) throws -> [DataLoss] {
-    var losses: [DataLoss] = []
+  package func write(to target: String) throws {
     let (promise, parts) = details
     let lock = try lockDatabase(.shared)
     defer { lock?.unlock() }
     guard plan.report.kind == .dataDir else {
       let file = try StagedOutput(file: target, on: fileSystem)
       let database = try writeDatabase(to: file.path, isShared: false)
-      try file.complete { path in losses = try verify(path, promise, syncing: database) }
-      return losses
+      try file.complete { path in try verify(path, promise, syncing: database) }
+      return
     }
     let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap {
       $0
@@ -60,9 +58,8 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     try fileSystem.createDirectory(member)
     let database = try writeFiles(to: member, shared: .none)
     try directory.complete(like: try ownership(parts, parts.layout.rootPath ?? plan.path)) { path in
-      losses = try verify(path, promise, syncing: database)
+      try verify(path, promise, syncing: database)
     }
-    return losses
   }
 
   /// Which files a repaired directory has in common with the old one.
@@ -242,32 +239,43 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     return try rebuild.hasSmallBuckets(path, on: fileSystem, except: edited)
   }
 
-  /// Checks and audits the result while the disk writes its database.
+  /// Checks the result, and holds it to the proof, while the disk writes its database.
   ///
-  /// - Returns: The losses that the audit has found.
   /// - Throws: ``RepairError`` unless the result is what the plan promised; `FileError` if it is not
   ///   durable.
-  func verify(
-    _ path: String,
-    _ promise: RepairPromise,
-    syncing database: (any WritableFile)?
-  ) throws -> [DataLoss] {
+  func verify(_ path: String, _ promise: RepairPromise, syncing database: (any WritableFile)?)
+    throws
+  {
     try runner.together {
-      try audit(try verify(path, promise))
+      try holdToProof(try verify(path, promise))
     } and: {
       try database?.sync()
     }
   }
 
-  /// Compares the written files with the sources; throws if they lose what nobody has accepted.
-  private func audit(_ written: TargetReport) throws -> [DataLoss] {
-    var result = try RepairResult(written, on: fileSystem, runner: runner)
-    result.claim = plan.claim
-    let losses = try plan.audit?.verdict(on: result).losses ?? []
-    if let loss = losses.first, !plan.losesData {
-      throw RepairError.unverified(path: written.path, reason: "it loses \(loss.clause)")
+  /// Throws unless the written files are what the proof of the plan expects.
+  private func holdToProof(_ written: TargetReport) throws {
+    guard let proof = plan.proof,
+      let files = try Witnesses(written, on: fileSystem, runner: runner, progress: progress)
+    else { throw RepairError.unverified(path: written.path, reason: "nothing is proven of it") }
+    let promise = RepairPromise(written)
+    var result = RepairResult(
+      consistentIndex: promise.consistentIndex,
+      lastIndex: promise.lastIndex
+    )
+    (result.state, result.newLog, result.compaction) = (
+      plan.state, plan.log?.state, files.compactRevision
+    )
+    let sums = written.parts?.rowSums ?? []
+    result.rows =
+      sums.count == written.parts?.backend?.rowCount ? sums : try files.rows().rows.map(\.sum)
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      result.buckets[bucket] = try files.pairs(of: bucket).pairs
     }
-    return losses
+    if plan.log != nil { result.entries = try files.log().entries }
+    guard let objection = proof.objections(toWritten: result).first else { return }
+    let loss = DataLoss(objection.kind, objection.subject)
+    throw RepairError.unverified(path: written.path, reason: "it loses \(loss.clause)")
   }
 
   /// Throws unless the result is what the plan promised.

@@ -3,6 +3,7 @@ internal import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import Histories
+internal import ProofReading
 internal import Replay
 internal import SchemaFormat
 
@@ -11,6 +12,8 @@ package struct UnappliedLog {
   private let source: CheckedDatabase
   private let fileSystem: any WritableFileSystem
   private let continuation: DatabaseContinuation
+  /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
+  package private(set) var missing: [String] = []
 
   /// Reads the log beside a database.
   init(
@@ -25,13 +28,14 @@ package struct UnappliedLog {
       in: fileSystem,
       progress: progress
     )
-  }
-
-  /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
-  package var missing: [String] {
-    guard source.layout.kind != .backup else { return [] }
+    guard source.layout.kind != .backup else { return }
+    missing = continuation.missing
+    // These reasons say more than the proof; only that can say that there is none.
+    guard missing.isEmpty, source.layout.kind == .dataDir,
+      let own = try Witnesses(source.report, on: fileSystem, progress: progress)
+    else { return }
     let last = continuation.entries?.upperBound ?? continuation.consistentIndex
-    return continuation.missing + [source.report.laterEntries(than: last)].compactMap { $0 }
+    missing += [try CopyProof(of: own, through: last, in: [own]).doubt()].compactMap { $0 }
   }
 
   /// Whether the log ends in a torn write.

@@ -6,7 +6,8 @@ package import Replay
 
 /// The whole state of a cluster at a moment, to go on from; it comes only from verified files.
 package struct EarlierState: Sendable {
-  private let lineage: Lineage
+  /// The sources.
+  package let lineage: Lineage
   private let trustsDatabase: Bool
   private let moment: LogMoment
 

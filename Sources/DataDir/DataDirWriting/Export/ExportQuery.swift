@@ -1,6 +1,7 @@
 internal import DataDirReading
 internal import Environment
 package import EtcdMessages
+internal import ProofReading
 package import Replay
 
 /// Finds the keys of a cluster at a moment: in a database that has them, or else by a log.
@@ -23,6 +24,17 @@ package struct ExportQuery {
   /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
   ///   the state cannot be read.
   package func run() throws -> ExportedKeys {
+    var keys = try best()
+    // Other warnings say more than the proof; only that can say that there is none.
+    if moment == .end, keys.damage.isEmpty,
+      let doubt = try keys.proof(in: history).doubt(hasOnlyKeys: !needsAllBuckets)
+    {
+      keys.damage = ["writes may be missing: \(doubt)"]
+    }
+    return keys
+  }
+
+  private func best() throws -> ExportedKeys {
     guard !history.damagedPaths.isSubset(of: history.excludedPaths) else { return try read() }
     var strict = self
     strict.history = history.excluding(history.damagedPaths)

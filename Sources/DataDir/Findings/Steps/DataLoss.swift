@@ -23,8 +23,6 @@ package struct DataLoss: Equatable, Sendable {
     case cutEntries(ClosedRange<UInt64>, path: String)
     /// Whatever was written after an entry.
     case entriesAfter(UInt64)
-    /// The same, if a WAL without any sign of damage was truncated at a record.
-    case truncatedWrites(after: UInt64)
     /// Writes that only members have whose logs are not at hand; with their names.
     case writesOfOthers([String])
     /// Revisions of which changes are missing; so many keys were last written before their end.
@@ -73,8 +71,6 @@ package struct DataLoss: Equatable, Sendable {
     case olderSource = "older-source"
     /// The log has its value, but does not prove its revision.
     case inferred
-    /// The log has its value and its revision, but no file has its `version` and `create_revision`.
-    case version
     /// Its page is damaged, or its value has a sector of zeros.
     case damagedPage = "damaged-page"
     /// The log, or the other rows of its key, contradict it.
@@ -112,7 +108,7 @@ package struct DataLoss: Equatable, Sendable {
   package var isOfEntries: Bool {
     switch subject {
     case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites,
-      .truncatedWrites, .cutEntries:
+      .cutEntries:
       true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
       .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory,
@@ -161,7 +157,7 @@ package struct DataLoss: Equatable, Sendable {
     case .database, .mixedTimes: .infinity
     // Already counted in the loss of the lease bucket.
     case .leasesOfKeys: 0
-    case .entriesAfter, .truncatedWrites, .writesOfOthers, .unreadableRows, .rows, .keptRows,
+    case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows,
       .bucket, .passwords,
       .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told,
       .otherHistory:
@@ -205,7 +201,6 @@ extension DataLoss {
       Self.text(ofEntries: range) + ", which only \(shown(path)) still has"
     case .entriesAfter(let index):
       "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
-    case .truncatedWrites(let index): "later writes, if the WAL was truncated after entry \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
@@ -285,8 +280,6 @@ extension DataLoss.Doubt {
     case .olderSource: "that only an older database has, and that may have been deleted since"
     case .inferred:
       "whose values the WAL has, without proof that etcd stored them at these revisions"
-    case .version:
-      "whose values and revisions are right, but perhaps not their version and create_revision"
     case .damagedPage: "that damage has touched"
     case .contradicted: "that the WAL or their other versions contradict"
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"

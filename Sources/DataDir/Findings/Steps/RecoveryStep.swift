@@ -191,8 +191,8 @@ extension RecoveryStep.Hint {
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
         + "its keys with those of the WAL. Only then add --keep database or --keep wal"
     case .vouchForBackup:
-      "A backup that has nothing to compare with the WAL is not used. If you know that it is of this "
-        + "history, name only that backup and add --keep wal"
+      "Nothing proves that the WAL continues a backup. If you know that it does, name only that "
+        + "backup and add --keep wal"
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"

@@ -13,7 +13,7 @@ internal import SchemaFormat
 private struct DigestProof {
   /// A row that the digest has with other bytes.
   private struct Difference {
-    let row: WitnessRow
+    let row: HashedRow
     let key: Place.Key
     let earlier: RowSum
     /// Number of rows before it that agree.
@@ -35,7 +35,7 @@ private struct DigestProof {
   /// Reads the database again.
   init(_ digest: Digest, _ source: Witnesses, _ report: TargetReport) throws {
     (self.digest, self.report) = (digest, report)
-    var found: [(row: WitnessRow, place: Int, sameCount: Int)] = []
+    var found: [(row: HashedRow, place: Int, sameCount: Int)] = []
     var changedCount = 0
     try source.forEachWitness { row in
       let place = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
@@ -193,7 +193,7 @@ private struct DigestProof {
 
 extension Digest {
   /// Returns whether its row at a position has the key, value and lease of a put.
-  fileprivate func hasContent(of row: WitnessRow, at place: Int) -> Bool {
+  fileprivate func hasContent(of row: HashedRow, at place: Int) -> Bool {
     place < contents.count && contents[place] == row.content && !row.isTombstone
   }
 }

@@ -7,7 +7,7 @@ internal import SchemaFormat
 /// > Source: digest.md, "The rows".
 struct DigestRows {
   /// The rows in revision order.
-  var rows: [WitnessRow]
+  var rows: [HashedRow]
   /// The parts of the tree that can be read without a break.
   var shown: [ClosedRange<Revision>]
 
@@ -77,7 +77,7 @@ extension DigestRows {
           version: try bytes.signed()
         )
       }
-      var row = WitnessRow(sum, content, lease: lease, numbers)
+      var row = HashedRow(sum, content, lease: lease, numbers)
       (row.page, row.overflows) = (UInt32(clamping: page), flags[4])
       if let rare {
         (row.isReached, row.isTouched) = (rare[0], rare[1])

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 
@@ -48,7 +49,7 @@ extension LogWitnesses {
     for end in runs.flatMap({ [$0.lowerBound, $0.upperBound] }) { packer.number(end) }
     packer.count(entries.count)
     var (last, rest, position) = (
-      Entry(index: 0, term: 0, hash: 0, isUnique: false), writes[...], 0
+      HashedEntry(index: 0, term: 0, hash: 0, isUnique: false), writes[...], 0
     )
     for entry in entries {
       let own = rest.prefix { $0.index == entry.index }
@@ -92,7 +93,7 @@ extension LogWitnesses {
   }
 
   /// Reads the entries.
-  init(from bytes: inout PackedBytes, rows: [WitnessRow]) throws(PackedBytes.Fault) {
+  init(from bytes: inout PackedBytes, rows: [HashedRow]) throws(PackedBytes.Fault) {
     self.init()
     let flags = try bytes.flags()
     (mayRefuse, beginsWithAlarm) = (flags[0], flags[1])
@@ -121,10 +122,10 @@ extension LogWitnesses {
     }
   }
 
-  private mutating func readEntries(from bytes: inout PackedBytes, rows: [WitnessRow])
+  private mutating func readEntries(from bytes: inout PackedBytes, rows: [HashedRow])
     throws(PackedBytes.Fault)
   {
-    var (entry, position) = (Entry(index: 0, term: 0, hash: 0, isUnique: false), Int64(0))
+    var (entry, position) = (HashedEntry(index: 0, term: 0, hash: 0, isUnique: false), Int64(0))
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 2)) {
       let flags = try bytes.flags()
       entry.index &+= 1
@@ -136,11 +137,11 @@ extension LogWitnesses {
         let flags = try bytes.flags()
         let number: UInt8 = (flags[0] ? 1 : 0) + (flags[1] ? 2 : 0) + (flags[2] ? 4 : 0)
         if flags[3] { position &+= try bytes.signed() }
-        guard let kind = WitnessWrite.Kind(rawValue: number),
+        guard let kind = HashedWrite.Kind(rawValue: number),
           !flags[3] || rows.indices.contains(Int(position))
         else { throw bytes.fault("a write is impossible") }
         writes.append(
-          WitnessWrite(
+          HashedWrite(
             index: entry.index,
             content: flags[3]
               ? rows[Int(position)].content : try bytes.content(isPut: kind == .put),

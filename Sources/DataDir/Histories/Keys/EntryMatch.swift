@@ -114,7 +114,7 @@ struct EntryMatch: Sendable {
   }
 
   /// Ties each row whose content only one entry writes, and no other row has.
-  mutating func tie(_ rows: some Sequence<WitnessRow>, to log: KnownLog) {
+  mutating func tie(_ rows: some Sequence<HashedRow>, to log: KnownLog) {
     // A gap counts as many entries as it can make revisions.
     let numbers = steps.reduce(into: [0 as Int64]) {
       $0.append($0[$0.count - 1] + min($1.capacity, 1 << 32))

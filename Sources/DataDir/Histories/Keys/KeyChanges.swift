@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import EtcdMessages
 
 /// For each key, the rows and the entries that may have changed it.
@@ -96,7 +97,7 @@ struct KeyChanges: Sendable {
   func rangeSteps(of key: Key) -> [Int] { key.slot.map { slots[$0].steps } ?? [] }
 
   /// Returns the keys that were ever in the ranges or had the lease that a write deletes.
-  func keys(deletedBy write: WitnessWrite, of step: Int) -> [UInt64] {
+  func keys(deletedBy write: HashedWrite, of step: Int) -> [UInt64] {
     switch write.kind {
     case .put, .update: []
     case .deletion: [write.content.key]

@@ -183,12 +183,12 @@ extension KnownHistory {
   }
 
   /// Whether a deletion that concerns a key removes a version of it.
-  func isDeleted(_ version: KeyVersion, by write: WitnessWrite) -> Bool {
+  func isDeleted(_ version: KeyVersion, by write: HashedWrite) -> Bool {
     version.isLive && (write.kind != .revocation || version.lease == write.lease)
   }
 
   /// Whether the lease of a put existed; nil if that is not known.
-  private func hasLease(_ put: WitnessWrite, at step: Int) -> Bool? {
+  private func hasLease(_ put: HashedWrite, at step: Int) -> Bool? {
     let grants = log.grants[put.lease] ?? []
     let grant = grants.last { $0 < put.index }
     let revocation = changes.revocations(of: put.lease).last { $0 < step }

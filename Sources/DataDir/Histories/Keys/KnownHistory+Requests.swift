@@ -39,7 +39,7 @@ extension KnownHistory {
   }
 
   /// Returns the row of a key at a revision; nil if the key did not exist.
-  private func row(of key: UInt64, at revision: Int64) -> WitnessRow? {
+  private func row(of key: UInt64, at revision: Int64) -> HashedRow? {
     let own = changes.keys[key]?.rows ?? []
     let last = own[..<own.partitioningIndex { rows[$0].sum.main > revision }].last
     return last.flatMap { rows[$0].isTombstone ? nil : rows[$0] }
@@ -152,7 +152,7 @@ extension KnownHistory {
   private func hash(_ key: [UInt8]) -> UInt64 { WrittenContent(key: key.rawSpan).key }
 }
 
-extension WitnessRow {
+extension HashedRow {
   fileprivate func has(_ key: [UInt8], _ value: [UInt8]) -> Bool {
     content == WrittenContent(key: key.rawSpan, value: value.rawSpan, lease: lease)
   }

@@ -1,6 +1,6 @@
 internal import ByteCoding
-internal import DataDirCheck
-package import Findings
+package import DataDirCheck
+internal import Findings
 
 /// A value that a key may have had, or its absence.
 package struct KeyVersion: Sendable {
@@ -128,7 +128,7 @@ extension KnownHistory {
   }
 
   /// Whether a write was surely carried out; a deletion then may have found nothing to delete.
-  private func isMade(_ write: WitnessWrite, by step: Int) -> Bool {
+  private func isMade(_ write: HashedWrite, by step: Int) -> Bool {
     if match.steps[step].hasEffect == true { return write.condition != .branching }
     // A put that fails takes the deletions of its transaction with it.
     return write.kind != .put && write.condition == .always && log.unrefused.holds(write.index)
@@ -218,12 +218,12 @@ extension KnownHistory {
   }
 
   /// Whether an entry writes a row, or may do so without showing it.
-  package func isWritten(_ row: WitnessRow) -> Bool {
+  package func isWritten(_ row: HashedRow) -> Bool {
     row.isTombstone || log.hasPut(of: row.content) || log.updatedKeys.contains(row.content.key)
   }
 
   /// Whether the logs have the entry that must have written a row, and none does.
-  package func isUnlogged(_ row: WitnessRow) -> Bool {
+  package func isUnlogged(_ row: HashedRow) -> Bool {
     guard !isWritten(row) else { return false }
     let steps = match.steps(around: row.sum.main)
     return steps.count <= Self.searchCountMax && !steps.contains { match.steps[$0].isGap }
@@ -241,28 +241,6 @@ extension KnownHistory {
     }
   }
 
-  /// Returns why the sources do not prove a row; nil if they do.
-  package func doubt(about row: WitnessRow) -> DataLoss.Doubt? {
-    let revisions = row.sum.main...row.sum.main
-    let same = rows.positions(in: revisions).first {
-      rows[$0].sum.isOfRow(row.sum) && rows[$0].sum.isEqual(to: row.sum)
-    }
-    if isUnlogged(row) { return .contradicted }
-    if let same, rows.copies[same].isSound { return nil }
-    let state = state(of: row.content.key, at: moment(atRevision: row.sum.main))
-    let made = state.versions.count == 1 && !isContradictory ? state.versions[0] : nil
-    if let made, made.revisions == revisions, made.content == (row.isTombstone ? nil : row.content)
-    {
-      if case .write(let position) = made.origin, made.isLive {
-        return numbers[position] == row.numbers ? nil : .version
-      }
-      if same == nil, row.isTombstone { return nil }
-    }
-    guard let found = same.map({ rows[$0] }) else { return .inferred }
-    return found.isRefuted
-      ? .contradicted : found.isTouched || found.isReached ? .damagedPage : .freePage
-  }
-
   /// Returns the `create_revision` and `version` of a put; nil if no source proves them.
   package func numbers(ofWrite position: Int) -> VersionNumbers? { numbers[position] }
 }
@@ -270,7 +248,7 @@ extension KnownHistory {
 /// What the entries of a history have changed, if each has one revision.
 extension KnownHistory {
   /// Returns a write by its position.
-  package func write(at position: Int) -> WitnessWrite { log.writes[position] }
+  package func write(at position: Int) -> HashedWrite { log.writes[position] }
 
   /// Calls a body with each change in some revisions that an entry has made and no page has.
   ///

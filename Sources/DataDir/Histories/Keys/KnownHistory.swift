@@ -232,16 +232,6 @@ extension KnownHistory {
   /// The hashes of all keys, in no order.
   package var keys: some Collection<UInt64> { changes.keys.keys }
 
-  /// Returns the revisions before a moment that may have changed any key without a trace.
-  package func unknownRevisions(before moment: Moment) -> [ClosedRange<Int64>] {
-    let last =
-      moment.revisions.upperBound == EntryMatch.unbounded ? .max : moment.revisions.upperBound
-    return unknown.parts.filter { part in
-      part.step < moment.possibleStepCount && part.revisions.lowerBound <= last
-        && part.until > moment.revisions.lowerBound
-    }.map { $0.revisions.clamped(to: 1...last) }.merged()
-  }
-
   /// Returns the newest revision at which the sources prove the state of every key; nil for none.
   ///
   /// - Complexity: O(*n* log *n*) in the keys
@@ -289,6 +279,7 @@ extension KnownHistory {
     let lastGap = match.steps[..<end].lastIndex { $0.isGap && $0.lastIndex < .max } ?? 0
     let own = (0..<rows.count).last {
       index == nil || rows.copies[$0].source == 0 || rows.source(at: $0) === database
+        || rows.source(at: $0).consistentIndex ?? .max <= index ?? 0
     }
     let lastRow = own.map { rows[$0].sum.main } ?? 1
     // If a gap gets too few revisions, failed transactions after it would count as successful.

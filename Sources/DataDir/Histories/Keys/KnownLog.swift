@@ -1,10 +1,11 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import EtcdMessages
 
 /// The entries of all logs of one history: the member's own, and the committed ones of the others.
 struct KnownLog: Sendable {
   /// The writes in the order of their entries.
-  private(set) var writes: [WitnessWrite] = []
+  private(set) var writes: [HashedWrite] = []
   /// Indexes of the entries that any log has.
   private(set) var runs: [ClosedRange<UInt64>] = []
   /// The ranges that entries delete.

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import Environment
 internal import SchemaFormat
 
@@ -24,7 +24,7 @@ package struct KnownRows: Sendable {
 
   /// The sources, the member itself first.
   package let sources: [HistorySource]
-  private let all: [[WitnessRow]]
+  private let all: [[HashedRow]]
   /// The rows in revision order.
   private(set) var copies: [Copy] = []
   /// All revisions in order, each with the last compaction that can have hidden a row.
@@ -44,7 +44,7 @@ package struct KnownRows: Sendable {
   package var count: Int { copies.count }
 
   /// Returns a row by its position.
-  package subscript(position: Int) -> WitnessRow {
+  package subscript(position: Int) -> HashedRow {
     all[Int(copies[position].source)][Int(copies[position].position)]
   }
 
@@ -83,10 +83,10 @@ package struct KnownRows: Sendable {
     try takeSpans(found)
   }
 
-  private func row(_ copy: Copy) -> WitnessRow { all[Int(copy.source)][Int(copy.position)] }
+  private func row(_ copy: Copy) -> HashedRow { all[Int(copy.source)][Int(copy.position)] }
 
   /// Nothing but its place proves the revision of a tombstone.
-  private static func lastPlausibleRevision(_ rows: [WitnessRow], _ source: Witnesses) -> Int64 {
+  private static func lastPlausibleRevision(_ rows: [HashedRow], _ source: Witnesses) -> Int64 {
     let lastPut = rows.last { !$0.isTombstone }?.sum.main ?? 1
     let known = min(max(lastPut, source.compactRevision), revisionBound)
     return source.isDamaged

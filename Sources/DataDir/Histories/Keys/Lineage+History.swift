@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import DataDirCheck
 internal import DataDirReading
 package import EtcdMessages
 package import SchemaFormat
@@ -82,7 +83,7 @@ extension Lineage {
   /// Reads the sources again, and calls a body with the key of each row and write.
   ///
   /// After the body has returned false, no further file is read.
-  func forEachKey(_ body: (RawSpan) -> Bool) throws {
+  package func forEachKey(_ body: (RawSpan) -> Bool) throws {
     var goesOn = true
     let sources = [own] + relatives.map(\.source)
     // Of another host, only the pages and segments with further keys are read.

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 
 /// Tells by a log which of two databases has the right row at a revision.
 ///
@@ -43,7 +43,7 @@ package struct RowMakers {
   }
 
   /// Returns what the log shows about a row.
-  package func evidence(for row: WitnessRow) -> Evidence {
+  package func evidence(for row: HashedRow) -> Evidence {
     guard !match.isContradictory else { return .unknown }
     let steps = match.steps[match.steps(around: row.sum.main)]
     var isOpen = steps.isEmpty

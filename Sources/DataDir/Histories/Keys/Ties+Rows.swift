@@ -3,13 +3,6 @@ internal import DataDirCheck
 internal import SchemaFormat
 
 extension Witnesses {
-  /// Returns the last entry that is proven to have made a row of the tree; 0 for none.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func lastTiedIndex() throws -> UInt64 {
-    let ties = try Ties(rows().rows.lazy.filter(\.isReached), log().writes) { Int64(clamping: $0) }
-    return UInt64(ties.all.last?.entry ?? 0)
-  }
 }
 
 /// Finds the ties in a damaged database, where no tie is known to be right.
@@ -27,7 +20,7 @@ extension Ties {
   ///   - writes: The writes of the WAL.
   ///   - number: Returns the number of an entry by its index.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ rows: some Sequence<WitnessRow>, _ writes: [WitnessWrite], number: (UInt64) -> Int64) {
+  init(_ rows: some Sequence<HashedRow>, _ writes: [HashedWrite], number: (UInt64) -> Int64) {
     let (unseen, ambiguous) = (0 as Int64, -1 as Int64)
     var places = [WrittenContent: Int](minimumCapacity: writes.count)
     var revisions = [Int64](repeating: unseen, count: writes.count)
@@ -72,7 +65,7 @@ extension Ties {
   }
 
   /// Returns the revision of the first row that some writes can have made; nil if there is none.
-  static func firstLogged(of rows: [WitnessRow], _ writes: [WitnessWrite]) -> Revision? {
+  static func firstLogged(of rows: [HashedRow], _ writes: [HashedWrite]) -> Revision? {
     let start = writes.first?.index ?? 0
     let first = Ties(rows, writes) { Int64(clamping: $0 &- start) }.all.first
     // Each entry before the first tie has made at most one revision.

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 
 /// The revisions of which no log has the entry, and no page shows every row.
 ///

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 package import EtcdMessages

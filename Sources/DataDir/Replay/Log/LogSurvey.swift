@@ -54,14 +54,6 @@ package struct LogSurvey: Sendable {
     entries.termRuns.last?.term ?? snapshots.last { $0.index == baseIndex }?.term ?? 0
   }
 
-  /// Index and term of the last entry that was written, whether it counts or not; nil if unknown.
-  package var lastWritten: (index: UInt64, term: UInt64)? {
-    guard let index = entries.writtenIndex, let term = entries.term(before: index &+ 1) else {
-      return nil
-    }
-    return (index, term)
-  }
-
   /// Returns the survey as it is for a member that has a snapshot at an index.
   ///
   /// Gaps and damage before the index do not matter then.

@@ -75,7 +75,9 @@ struct OrphanScan: Sendable {
   }
 
   /// Scans the pages of one piece for rows, and for root pages.
-  fileprivate func scan(_ pages: Range<UInt64>, readingTo end: UInt64) throws(FileError) -> Found {
+  fileprivate func scan(_ pages: Range<UInt64>, readingTo end: UInt64, areFree: Bool = true)
+    throws(FileError) -> Found
+  {
     let size = database.pageByteCount
     let bytes = try database.file.bytes(
       at: Int(pages.lowerBound) * size,
@@ -92,7 +94,9 @@ struct OrphanScan: Sendable {
         continue
       }
       if let orphan = rows(on: rest, page: page) { found.orphans.append(orphan) }
-      if let marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) { found.roots.append(marks) }
+      guard var marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) else { continue }
+      marks.page = areFree ? page : 0
+      found.roots.append(marks)
     }
     return found
   }
@@ -173,8 +177,12 @@ extension BoltWalk {
     // The root of another commit may have been reached in the place of a leaf.
     for nested in facts.nestedBuckets where nested.name.elementsEqual(EtcdBucket.meta.rawValue.utf8)
     {
-      facts.freeRoots += try scan.scan(nested.page..<nested.page + 1, readingTo: nested.page + 1)
-        .roots
+      facts.freeRoots += try scan.scan(
+        nested.page..<nested.page + 1,
+        readingTo: nested.page + 1,
+        areFree: false
+      )
+      .roots
     }
   }
 

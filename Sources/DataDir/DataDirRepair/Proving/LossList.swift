@@ -1,0 +1,172 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import Findings
+internal import Histories
+internal import RepairProof
+internal import SchemaFormat
+
+/// Turns the objections of a proof into losses that people can read.
+///
+/// It finds the keys of the hashes, joins objections about one thing, and adds what can be inferred
+/// from them. It takes none away, so a result is whole exactly if the list is empty.
+struct LossList {
+  private let proof: Proof
+  private let claim: Claim
+  private let pool: SourcePool
+  private var lineage: Lineage { pool.lineage }
+
+  /// Returns the losses, the worst first.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  static func losses(by proof: Proof, of claim: Claim, in pool: SourcePool) throws -> [DataLoss] {
+    guard proof.grade != .whole else { return [] }
+    let list = LossList(proof: proof, claim: claim, pool: pool)
+    let found = Proof.Clause.allCases.flatMap { clause in
+      proof.objections(to: clause).compactMap { list.worded($0, isOfEnd: clause == .end) }
+    }
+    let losses = try list.named(try list.withRangeDeletions(Self.joined(found)))
+    let all = try losses.map(list.withAuthOff) + list.keysWithoutLease(after: losses)
+    return DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
+  }
+
+  /// The marks of a source that may be of another history are told as one doubt.
+  private func worded(_ objection: Objection, isOfEnd: Bool) -> Objection? {
+    var worded = objection
+    // Only the findings have the names of users and roles that do not decode.
+    if case .bucket(let bucket) = objection.subject, bucket == .authUsers || bucket == .authRoles {
+      let findings = lineage.own.report?.findings.filter { $0.place.bucket == bucket.rawValue }
+      worded.names += (findings ?? []).compactMap(\.place.key?.bytes)
+        .filter { claim.result.buckets[bucket]?[$0] == nil }
+    }
+    if case .rows(let path) = objection.subject, path == lineage.own.layout.database?.path {
+      let isForeign = lineage.own.damage.hasOtherHistory || lineage.own.damage.skippedRestore != nil
+      worded.subject = isForeign ? .otherHistory(path) : .rows(of: lineage.own.path)
+    }
+    guard isOfEnd, let path = objection.path, !lineage.logs.contains(where: { $0.path == path })
+    else { return worded }
+    let isSegment = lineage.own.layout.wal.map { path.hasPrefix($0.path + "/") } ?? false
+    if isSegment, case .entries(let range) = objection.subject,
+      range.upperBound < WALReport.indexBound
+    {
+      worded.subject = .cutEntries(range, path: path)
+      return worded
+    }
+    if case .bucket = objection.subject { return isSegment ? worded : nil }
+    (worded.kind, worded.subject) = (.mayBeLost, .unusedSource(path))
+    return worded
+  }
+
+  private static func joined(_ objections: [Objection]) -> [Objection] {
+    objections.reduce(into: []) { all, next in
+      for place in all.indices where all[place].kind == next.kind {
+        guard let subject = all[place].subject.joined(with: next.subject) else { continue }
+        all[place].subject = subject
+        all[place].keys.formUnion(next.keys)
+        all[place].names += next.names
+        return
+      }
+      all.append(next)
+    }
+  }
+
+  /// Adds the keys in the ranges that lost entries delete; the facts have only hashes of keys.
+  private func withRangeDeletions(_ objections: [Objection]) throws -> [Objection] {
+    try objections.map { objection in
+      var indexes: ClosedRange<UInt64>
+      switch (objection.subject, claim.result.state) {
+      case (.entries(let range), _): indexes = range
+      case (.otherHistory, _) where claim.setsLogAside: indexes = 0 ... .max
+      case (.revisions, .earlier(_, let index)): indexes = (index ?? claim.start.index) + 1 ... .max
+      case (_, _): return objection
+      }
+      let logs = try lineage.logs.map { try $0.log() }.filter { log in
+        log.writes.contains { $0.kind == .range && indexes.contains($0.index) }
+      }
+      let deletions = logs.compactMap { WideDeletions(of: $0, at: indexes.contains) }
+      guard !deletions.isEmpty else { return objection }
+      var (found, served) = (objection, Set(proof.servedRows().map(\.content.key)))
+      try lineage.forEachKey { key in
+        if let hash = served.remove(WrittenContent(key: key).key),
+          deletions.contains(where: { $0.delete(key, lease: 0) })
+        {
+          found.keys.insert(hash)
+        }
+        return !served.isEmpty
+      }
+      return found
+    }
+  }
+
+  private func named(_ objections: [Objection]) throws -> [DataLoss] {
+    let hashes = Set(objections.flatMap(\.keys))
+    var names = try lineage.keys(hashes)
+    let named = [lineage.own.path] + lineage.relatives.map(\.source.path)
+    for source in try pool.all() where names.count < hashes.count && !named.contains(source.path) {
+      try source.log?.reader?(0) { _, data in
+        LoggedWrite.visit(data) { write in
+          guard let range = write.key, case let key = data.array(range) else { return }
+          if case let hash = WrittenContent(key: key.rawSpan).key, hashes.contains(hash) {
+            names[hash] = key
+          }
+        }
+      }
+    }
+    return objections.map {
+      DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] } + $0.names)
+    }
+  }
+
+  /// A result without auth is worse than a doubt if the WAL shows that auth was on.
+  private func withAuthOff(_ loss: DataLoss) throws -> DataLoss {
+    let setting = claim.result.buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)]
+    guard loss == DataLoss(.mayBeLost, .bucket(.auth)), setting != [1],
+      claim.result.state != .latest || proof.grade == .unproven,
+      try lineage.own.report?.parts?.wal?.lastAuthSwitch
+        ?? (lineage.own.log().firstLoginIndex != nil),
+      try !lineage.own.pairs(of: .auth).isWhole
+    else { return loss }
+    return DataLoss(.lost, .bucket(.auth))
+  }
+
+  /// Returns the keys whose lease is missing in the result, or is a placeholder.
+  private func keysWithoutLease(after losses: [DataLoss]) throws -> [DataLoss] {
+    guard losses.contains(where: { $0.subject == .bucket(.lease) }) else { return [] }
+    let stored = (claim.result.buckets[.lease] ?? [:]).values.compactMap { Lease(ifValid: $0) }
+    let granted = try lineage.logs.flatMap { try $0.log().grants }.filter {
+      claim.result.state == .latest && $0.index > claim.result.consistentIndex
+    }
+    let ids = Set(
+      stored.filter { $0.ttl != DataLoss.longLeaseSeconds }.map(\.id) + granted.map(\.lease) + [0]
+    )
+    let hashes = proof.servedRows().filter { !ids.contains($0.lease) }.map(\.content.key)
+    let keys = try lineage.keys(Set(hashes)).values
+    let subject = DataLoss.Subject.leasesOfKeys(areShortened: claim.result.state != .latest)
+    return keys.isEmpty ? [] : [DataLoss(.lost, subject, keys: keys)]
+  }
+}
+
+extension DataLoss.Subject {
+  /// Returns what two subjects are about together; nil if they are about different things.
+  fileprivate func joined(with other: Self) -> Self? {
+    switch (self, other) {
+    case (.revisions(let own, let count), .revisions(let more, let otherCount)):
+      .revisions((own + more).merged(), olderKeyCount: max(count, otherCount))
+    case (.unreadableRows(let own), .unreadableRows(let more)):
+      .unreadableRows((own + more).merged())
+    case (.entries(let own), .entries(let more)) where own.overlaps(more):
+      .entries(min(own.lowerBound, more.lowerBound)...max(own.upperBound, more.upperBound))
+    case (_, _): self == other ? self : nil
+    }
+  }
+}
+
+extension LoggedWrite {
+  fileprivate var key: Range<Int>? {
+    switch self {
+    case .put(let key, _, _), .update(let key), .deletion(let key): key
+    case .deletions: nil
+    }
+  }
+}

@@ -1,0 +1,110 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import Findings
+internal import Histories
+internal import RepairProof
+internal import SchemaFormat
+internal import WALStore
+
+// What `verify` has found can only take evidence away: an error that is not known here to be
+// confined to some pages, rows or one bucket counts against the whole database.
+extension DatabaseFacts {
+  /// Errors after which the rest of the tree is as good as before.
+  private static let ofSingleRows: [Problem] = [
+    .rowChanged, .rowChangedSinceDigest, .rowDecode, .revisionKeyFormat, .modRevision,
+    .changeNumbers,
+  ]
+  /// Errors that say that rows are missing or too many, and not which.
+  private static let ofUnknownRows: [Problem] = [
+    .rowLost, .rowUnmade, .tornCopy, .indexMissing, .indexMalformed,
+  ]
+  /// Errors that say nothing against the state in the file.
+  private static let ofOtherThings: [Problem] = [
+    .databaseBehindSnapshot, .indexTerm, .termLeftover, .storageVersion, .clusterMalformed,
+    .downgradeActive,
+  ]
+
+  /// Reads the database of a path that was verified; nil if nothing of it can be read.
+  init?(_ source: Witnesses) throws {
+    guard let report = source.report, let path = source.layout.database?.path else { return nil }
+    let (found, backend, damage) = (try source.rows(), report.parts?.backend, source.damage)
+    guard backend != nil || source.consistentIndex != nil || !found.rows.isEmpty else { return nil }
+    self.init(path: path)
+    (rows, revision) = (found.rows, try source.revision())
+    index = source.consistentIndex.map { min($0, WALReport.indexBound) }
+    let isOfOldRelease =
+      report.release == .v3_4 || report.findings.contains { $0.problem == .termLeftover }
+    term = isOfOldRelease ? nil : source.term
+    compaction = (source.compactRevision, source.finishedCompactRevision)
+    let faults = report.findings.filter { $0.severity == .error && $0.problem.layer == .bolt }
+    isReadable =
+      backend?.isWhole == true || !faults.isEmpty && faults.allSatisfy { $0.problem == .orphanRows }
+    // The disk has lost a meta page, and no entry can show whether it has lost further pages.
+    let mayBeMixed =
+      report.findings.contains { $0.problem == .metaStale }
+      && index ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
+    isWhole = backend?.isWhole == true && !mayBeMixed && !damage.isDamaged && !damage.hasWrongRows
+    hasLostWrites = damage.isMixed || damage.mayBeUnwritten
+    spans = damage.isMixed || mayBeMixed ? [] : found.shown
+    neighbors = Self.joined(found.shown + found.spans.map(\.range))
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      let (pairs, isWholeBucket) = try source.pairs(of: bucket)
+      buckets[bucket] = pairs
+      if !isWholeBucket, !isWhole || source.isFar { damagedBuckets.insert(bucket) }
+    }
+    if report.parts?.logsMembers(at: index ?? 0) == true { damagedBuckets.remove(.members) }
+    for finding in report.rootFindings { note(finding) }
+    // At a restart, etcd may have applied entries to a well-formed tree that lacked these rows.
+    let starts = report.parts?.wal?.termRuns.filter { $0.term > 1 }.dropFirst() ?? []
+    if isReadable, !faults.isEmpty, !damage.isOnlyOutrun,
+      starts.contains(where: { $0.firstIndex <= index ?? 0 })
+    {
+      contradiction = contradiction ?? .writeLost
+    }
+    let changed = report.findings.filter {
+      $0.problem == .rowChangedSinceDigest && $0.severity == .error
+    }
+    let revisions = Set(changed.compactMap(\.place.revision?.key?.revision))
+    changedRows = rows.filter { $0.isReached && revisions.contains($0.revision) }
+    if report.findings.contains(where: { $0.problem == .databaseRestored }) {
+      contradiction = .databaseRestored
+    }
+    // The free pages of a backup were copied while its member went on writing.
+    guard report.kind != .backup, let backend else { return }
+    (freeRoots, looseRevision) = (backend.freeRoots, try source.looseRevisions().max() ?? 0)
+    guard !damage.isDamaged else { return }
+    laterRows = try source.rows(on: backend.newerOrphans.map(\.page))
+      .filter { [revision] in $0.sum.main > revision }.sorted { $0.revision < $1.revision }
+  }
+
+  /// Takes away what a finding about this database speaks against.
+  mutating func note(_ finding: Finding) {
+    let isOfDatabase = finding.concernsDatabase || finding.problem == .backupDigest
+    guard finding.severity == .error, isOfDatabase, !finding.isOne(of: Self.ofOtherThings) else {
+      return
+    }
+    // etcd may have skipped entries, as it does on a database that was copied under its WAL.
+    if finding.problem == .writeLost {
+      (isWhole, spans, contradiction) = (false, [], contradiction ?? .writeLost)
+    }
+    if let bucket = finding.place.bucket.flatMap(EtcdBucket.init), bucket != .key, bucket != .meta {
+      if finding.problem.layer != .bolt { damagedBuckets.insert(bucket) }
+      return
+    }
+    isWhole = false
+    if finding.problem.layer == .bolt { return }
+    // A finding that stands for many rows names only the first.
+    if finding.isOne(of: Self.ofSingleRows), finding.count == 1 { return }
+    let isOfRows =
+      finding.isOne(of: Self.ofUnknownRows)
+      || finding.problem.layer == .mvcc && !finding.has(.rowsBeyondLog)
+    if isOfRows { spans = [] } else { contradiction = contradiction ?? finding.problem }
+  }
+
+  private static func joined(_ spans: [ClosedRange<Revision>]) -> [ClosedRange<Revision>] {
+    spans.sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { all, next in
+      guard let last = all.last, next.lowerBound <= last.upperBound else { return all.append(next) }
+      all[all.count - 1] = last.lowerBound...max(last.upperBound, next.upperBound)
+    }
+  }
+}

@@ -1,0 +1,115 @@
+internal import DataDirCheck
+internal import Findings
+internal import SchemaFormat
+
+/// The run continues the base, and both are of the member's history.
+///
+/// Equal ids and indexes prove neither: every cluster that is set up the same way has them.
+struct LinkClause {
+  private let pool: Pool
+  private let logs: IntactLogs
+  private var start: Claim.Start { pool.claim.start }
+
+  init(_ pool: Pool, _ logs: IntactLogs) { (self.pool, self.logs) = (pool, logs) }
+
+  /// Returns nil if the rows of the base are in doubt, so that it cannot be held to the entries.
+  func objections(baseHolds: Bool) -> [Objection]? {
+    guard let base = pool.claim.base.source, let database = base.database else {
+      guard case .empty = pool.claim.base else { return nil }
+      return isOfMember ? [] : doubts(about: pool.run.pieces.first?.log.path ?? pool.own.path)
+    }
+    let path = base.isOwn ? database.path : base.path
+    guard isOfMember, continuesBase(base, database) else { return doubts(about: path) }
+    guard baseHolds else { return nil }
+    // Two backups with the same rows may differ in the other buckets.
+    if case .restored(_, let isVouchedFor) = pool.claim.base {
+      let unconfirmed = isVouchedFor ? [] : pool.own.database?.damagedBuckets ?? []
+      return Settings.buckets.filter(unconfirmed.contains).map { Objection(.mayBeLost, $0) }
+    }
+    guard !hasLaterRow else { return doubts(about: path) }
+    let missing = pool.overlap.idlers.filter { $0.isExplained == false }
+    guard let first = missing.last?.index else { return [] }
+    let keys = pool.served.lacking(pool.run.writes)
+    return [Objection(.lost, .entries(first...start.index), keys: keys)] + doubts(about: path)
+  }
+
+  /// Whether the base lacks the writes before its index, and has one after it: its root page is old.
+  private var hasLaterRow: Bool {
+    guard let row = start.rows.last(where: \.isPut), row.sum.main > start.compaction else {
+      return false
+    }
+    return pool.overlap.makers.isEmpty && pool.overlap.idlers.contains { $0.isExplained != true }
+      && pool.run.writes.after(start.index).contains { $0.content == row.content }
+  }
+
+  /// Whether the member's own files are of this history, or the others decide what that is.
+  private var isOfMember: Bool {
+    pool.claim.base.source?.isOwn == true || pool.isOfHistory(pool.own) || logs.areOthersEnough
+  }
+
+  private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
+    if case .restored(_, let isVouchedFor) = pool.claim.base {
+      return pool.own.log?.restoreIndex == start.index
+        && (isVouchedFor || isConfirmedByMember)
+    }
+    guard !pool.run.pieces.isEmpty else { return true }
+    if let term = database.term, pool.run.entry(at: start.index)?.term ?? term != term {
+      return false
+    }
+    // An earlier repair may have given up a write before the entries that it has copied.
+    let crossesRepair = pool.run.pieces.dropFirst().contains { piece in
+      start.index + 1 < piece.indexes.lowerBound
+        && piece.indexes.lowerBound <= piece.log.repairedIndex
+    }
+    guard !crossesRepair else { return isConfirmedByMember }
+    // A database belongs with the WAL beside it, and so with every log that shares an entry.
+    let isBeside = pool.run.pieces.contains { $0.log.path == base.log?.path }
+    // It does not if it is older than a snapshot there, since etcd commits before it takes one.
+    if isBeside || pool.sharesEntry(base.log) || base.isOwn && pool.isOfHistory(pool.own),
+      base.snapshotIndex <= start.index
+    {
+      return true
+    }
+    return start.index > pool.repairedIndex && (overlaps(database) || isConfirmedByMember)
+  }
+
+  /// Whether the run has written the newest row of the base, and no write around those rows is
+  /// unexplained. Between two revisions, their numbers show that nothing was written. After the last one,
+  /// so does a term that has not changed: no copy goes on from there without an election.
+  private func overlaps(_ database: DatabaseFacts) -> Bool {
+    guard let row = start.rows.last(where: \.isPut),
+      pool.run.writes[0...start.index].contains(where: { $0.content == row.content })
+    else { return false }
+    let (overlap, makers) = (pool.overlap, pool.overlap.makers)
+    let isOneTerm =
+      database.term != nil
+      && database.term == makers.first.flatMap { pool.run.entry(at: $0.index)?.term }
+    return overlap.idlers.allSatisfy { idler in
+      idler.isExplained == true
+        || makers.last?.index ?? .max < idler.index
+          && (isOneTerm || idler.index < makers.first?.index ?? 0)
+    }
+  }
+
+  /// Whether the member's own tree has a row of the base, and the revisions that the run makes of it.
+  private var isConfirmedByMember: Bool {
+    guard let own = pool.own.database, own.contradiction == nil,
+      pool.claim.base.source?.path != pool.own.path
+    else { return false }
+    let shared = own.rows.filter { $0.isReached && $0.isPut && pool.history.rows.has($0) }
+    let isLevel =
+      own.showsEnd && own.index.flatMap { pool.history.moments[$0]?.revision } == own.revision
+    return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
+      && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
+  }
+
+  /// Any key of the result may be foreign, and any key of the member may be missing.
+  private func doubts(about path: String) -> [Objection] {
+    let keys = Set(pool.served.all.map(\.content.key))
+      .union(pool.served.lacking(pool.own.log?.writes ?? []))
+    return [
+      Objection(.doubtful, .unprovenSource(path), keys: keys),
+      Objection(.mayBeLost, .unreadableRows([2 ... .max])),
+    ] + Settings.buckets.map { Objection(.mayBeLost, $0) }
+  }
+}

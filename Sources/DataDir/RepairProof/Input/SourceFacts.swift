@@ -1,0 +1,142 @@
+package import DataDirCheck
+package import EtcdMessages
+package import Findings
+package import SchemaFormat
+
+/// The pairs of every bucket but `key`.
+package typealias Buckets = [EtcdBucket: [[UInt8]: [UInt8]]]
+
+/// What was read at one path: a data directory, a backup, or a file that etcd ignores.
+package struct SourceFacts: Sendable {
+  /// The path.
+  package let path: String
+  /// Whether it is the directory that is repaired, or a file in it.
+  package var isOwn = false
+  /// Whether the repair gives it up: it is the member's own, or that of a member which is dropped.
+  package var isDiscarded = false
+  /// Whether it is a data directory, which should have a WAL.
+  package var isDirectory = false
+  /// Whether a server had it open, so that it was read at another time than the other sources.
+  package var isRunning = false
+  /// The member that has stored all that it shows; nil for a backup, or if that is not known.
+  package var memberID: UInt64?
+  /// Its database, if any page can be read.
+  package var database: DatabaseFacts?
+  /// Its WAL, if it has a segment.
+  package var log: LogFacts?
+  /// The highest index that a snapshot file, a digest or `verify` shows as committed.
+  package var snapshotIndex: UInt64 = 0
+  /// The members after its last committed entry, and after each later change.
+  ///
+  /// What `--force-new-cluster` has appended counts only once the member has been elected.
+  package var configurations: [[MemberRecord]] = []
+  /// Whether a client of the v2 API has written to it.
+  package var usesV2 = false
+  /// The indexes of its snapshot files whose v2 store can be read.
+  package var v2Snapshots: [UInt64] = []
+
+  /// Describes a path at which nothing can be read.
+  package init(path: String) { self.path = path }
+
+  /// The highest index that it shows as committed.
+  var commit: UInt64 { max(log?.commit ?? 0, database?.index ?? 0, snapshotIndex) }
+
+  /// The same, but a sole voter commits whatever it has written.
+  var settledIndex: UInt64 {
+    let isSoleVoter = configurations.first?.voterIDs == [memberID]
+    return max(commit, isSoleVoter ? log?.lastIndex ?? 0 : 0)
+  }
+}
+
+/// What was read of a database.
+package struct DatabaseFacts: Sendable {
+  /// Path of the file.
+  package let path: String
+  /// Its rows in revision order; if it is damaged, also those on free pages.
+  package var rows: [HashedRow] = []
+  /// If it is not damaged, the rows on free pages that are later than its tree.
+  package var laterRows: [HashedRow] = []
+  /// The rows that a digest shows to have changed since it was written.
+  package var changedRows: [HashedRow] = []
+  /// Whether every reachable page and row passes.
+  package var isWhole = false
+  /// Whether every reachable page is well-formed, so that etcd may have served from it.
+  package var isReadable = false
+  /// Whether the disk has lost writes, so that an overflow page may be an old one.
+  package var hasLostWrites = false
+  /// Why it is not the state of a WAL although its pages pass; nil if nothing says so.
+  package var contradiction: Problem?
+  /// The parts of its tree without a break; none if its pages may be of different commits.
+  package var spans: [ClosedRange<Revision>] = []
+  /// The revisions whose rows are neighbors on some page; ascending, and without overlaps.
+  package var neighbors: [ClosedRange<Revision>] = []
+  /// Its consistent index; nil for an export, or if no root page can be read.
+  package var index: UInt64?
+  /// The term of that entry; nil up to 3.4.
+  package var term: UInt64?
+  /// Its current revision.
+  package var revision: Int64 = 1
+  /// The revisions of the last compaction that was begun, and of the last that has ended.
+  package var compaction: (scheduled: Int64, finished: Int64) = (0, 0)
+  /// The pairs that can be read.
+  package var buckets: Buckets = [:]
+  /// The buckets that may lack a pair, or have a wrong one.
+  package var damagedBuckets: Set<EtcdBucket> = []
+  /// The root pages of other commits.
+  package var freeRoots: [RootMarks] = []
+  /// The highest revision of a row whose leaf is lost; 0 for none.
+  package var looseRevision: Int64 = 0
+
+  /// Describes a file of which nothing can be read.
+  package init(path: String) { self.path = path }
+
+  /// The last put of its tree.
+  var newestPut: HashedRow? { rows.last { $0.isReached && $0.isIntact && $0.isPut } }
+
+  /// Whether its tree shows that no row follows the last one.
+  var showsEnd: Bool { spans.last?.upperBound.main == .max }
+}
+
+/// What was read of a WAL; only records with a right checksum count.
+package struct LogFacts: Sendable {
+  /// Calls a body with each readable entry and its data, from the segment with an index on.
+  package typealias Reader = @Sendable (UInt64, (EntryView, RawSpan) -> Void) throws -> Void
+
+  /// Path of the WAL, or of a single segment.
+  package let path: String
+  /// The entries that it has not overwritten itself, by index.
+  package var entries: [HashedEntry] = []
+  /// The writes of keys that they ask for.
+  package var writes: [HashedWrite] = []
+  /// Their other changes; the name is the key in the bucket, if the entry has only one.
+  package var changes: [(index: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
+  /// The entries that raise or clear an alarm.
+  package var alarms: [(index: UInt64, isRaised: Bool)] = []
+  /// The indexes of the entries, in sequences without a gap.
+  package var runs: [ClosedRange<UInt64>] = []
+  /// The highest commit index.
+  package var commit: UInt64 = 0
+  /// The last index that an entry, a snapshot or the name of a segment shows.
+  package var lastIndex: UInt64 = 0
+  /// Whether it shows where it ends: in zeros, at a record, or in a torn write.
+  package var hasEnd = false
+  /// Whether it ends in a torn write.
+  package var isTorn = false
+  /// Whether records can be read behind a torn write.
+  package var goesOnBehindTear = false
+  /// The last term and vote; nil if damage may hide a later one.
+  package var vote: HardState?
+  /// Whether it begins with the first entry of a cluster that had no data.
+  package var isFounding = false
+  /// The index at which a restore began it; nil if it shows none.
+  package var restoreIndex: UInt64?
+  /// The last entry that the repair which began it has taken from older files; 0 for none.
+  package var repairedIndex: UInt64 = 0
+  /// The entries that `--force-new-cluster` has dropped; their writes are among ``writes``.
+  package var droppedByForce: [ClosedRange<UInt64>] = []
+  /// Reads the entries again; nil if only their hashes are at hand.
+  package var reader: Reader?
+
+  /// Describes a WAL of which nothing can be read.
+  package init(path: String) { self.path = path }
+}

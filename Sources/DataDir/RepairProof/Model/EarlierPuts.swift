@@ -1,0 +1,84 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import SchemaFormat
+
+/// Holds the rows of a database to the puts of a WAL that ends before it.
+///
+/// No entry ties the two, so the database must have a row of that WAL, and each put that cannot have
+/// failed. Only a compaction explains a missing one.
+struct EarlierPuts {
+  private let rows: [HashedRow]
+  private let compaction: Int64
+  private let puts: [HashedWrite]
+  /// Whether an alarm or auth may have refused a put.
+  private let mayRefuse: Bool
+  /// Whether the WAL has every write since the cluster was founded.
+  private let isFromStart: Bool
+  /// Whether it has a gap, or a put that keeps its value: either may have made any row.
+  private let mayHideRow: Bool
+
+  /// Takes the puts of a WAL up to an index.
+  init(_ log: LogFacts, upTo index: UInt64, _ rows: [HashedRow], compaction: Int64) {
+    (self.rows, self.compaction) = (rows, compaction)
+    puts = log.writes[0...index].filter { $0.kind == .put }
+    isFromStart = log.isFounding
+    mayHideRow = log.runs.count > 1 || log.writes.contains { $0.kind == .update }
+    mayRefuse = log.changes.contains { $0.bucket == .alarm || $0.bucket == .auth }
+  }
+
+  /// The first entry whose put the rows lack; nil if there is none.
+  var firstMissingIndex: UInt64? {
+    (afterLastRow() + (mayRefuse ? [] : outOfOrder() + withoutSuccessor())).map(\.index).min()
+  }
+
+  /// Returns the puts after the last one that has a row; all of them if none has.
+  private func afterLastRow() -> [HashedWrite] {
+    let stored = Dictionary(rows.lazy.filter(\.isPut).map { ($0.content, $0.sum.main) }) { $1 }
+    guard let kept = puts.last(where: { stored[$0.content] != nil }) else { return puts }
+    guard let revision = stored[kept.content], revision >= compaction,
+      revision == rows.last(where: \.isPut)?.sum.main
+    else { return [] }
+    let live = LiveKeys(rows)
+    return puts.after(kept.index).filter {
+      $0.succeeds(at: live[$0.content.key]?.sum.main ?? 0) != false
+    }
+  }
+
+  /// Returns the puts without a condition that the rows lack, or have in another order.
+  private func outOfOrder() -> [HashedWrite] {
+    let later = rows[rows.partitioningIndex { $0.sum.main >= compaction }...]
+    var positions = Dictionary(grouping: later.indices) { later[$0].content }
+    var (end, found, compactedCount) = (later.endIndex, [HashedWrite](), 0)
+    for put in puts.reversed() {
+      while positions[put.content]?.last ?? -1 >= end { positions[put.content]?.removeLast() }
+      let position = positions[put.content]?.last
+      if position != nil { compactedCount = 0 }
+      guard put.succeeds(at: -1) == true else { continue }
+      end = position ?? end
+      if position == nil {
+        found.append(put)
+        compactedCount += compaction > 1 ? 1 : 0
+      }
+    }
+    return found.dropLast(compactedCount)
+  }
+
+  /// Returns the puts that expect a row of the database, and do not follow it.
+  ///
+  /// Another put of the WAL may have come first; so may one before the WAL, unless that has the row.
+  private func withoutSuccessor() -> [HashedWrite] {
+    let versions = Dictionary(grouping: rows, by: \.content.key)
+    let written = Set(puts.map(\.content))
+    return puts.filter { put in
+      guard let expected = put.expectedRevision, put.succeeds(at: expected) == true,
+        let rows = versions[put.content.key],
+        case let next = rows.partitioningIndex(where: { $0.sum.main > expected }),
+        next > 0, rows[next - 1].sum.main == expected, rows[next - 1].isPut
+      else { return false }
+      return next == rows.count
+        || rows[next].isPut && !written.contains(rows[next].content) && !mayHideRow
+          && (isFromStart || written.contains(rows[next - 1].content))
+    }
+  }
+}

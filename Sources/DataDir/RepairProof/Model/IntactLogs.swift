@@ -1,0 +1,144 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// Which members have a WAL with all that they ever stored, and whether these meet every quorum.
+///
+/// An acknowledged write is in the WALs of a quorum. So if every quorum has a member whose WAL is
+/// intact, no such write lies beyond these WALs.
+struct IntactLogs {
+  /// The directories whose WAL has its end, and reaches every mark of its member.
+  let sources: [SourceFacts]
+  /// The members after the last committed entry, and after each later change.
+  let configurations: [[MemberRecord]]
+  private let pool: Pool
+  /// The directory of each member that goes furthest; the repaired one stands for its member.
+  private let members: [SourceFacts]
+
+  init(_ pool: Pool) {
+    self.pool = pool
+    let (own, isAlone) = (pool.own, pool.claim.result.isAlone)
+    let others = pool.sources.filter {
+      $0.isDirectory && $0.log != nil && $0.memberID != own.memberID && !$0.isOwn
+        && pool.isOfHistory($0)
+    }
+    let furthest = others.ordered { $0.log?.lastIndex ?? 0 > $1.log?.lastIndex ?? 0 }
+    members = furthest.reduce(into: [own]) { found, next in
+      if !found.contains(where: { $0.memberID == next.memberID }) { found.append(next) }
+    }
+    let newest = members.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
+    configurations = newest.first?.configurations ?? []
+    sources = members.filter { member in
+      guard let log = member.log else {
+        return !member.isDirectory && member.database?.index != nil
+      }
+      let files = pool.sources.filter {
+        $0.path == member.path || $0.memberID != nil && $0.memberID == member.memberID
+      }
+      // etcd itself drops the records behind a torn write, and a quorum has them if they count.
+      // If the disk of another member has lost writes of its database, the tear may hide more.
+      return log.hasEnd && (member.isOwn || !log.isTorn || member.database?.isWhole == true)
+        && !(log.goesOnBehindTear && isAlone)
+        && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
+        && !(member.isOwn && member.database?.lastRevision ?? 0 > pool.history.revision
+          && pool.history.isComplete && pool.claim.lastIndex >= log.lastIndex)
+    }
+  }
+
+  /// Whether the member's own WAL has all that it ever stored.
+  var hasOwn: Bool { sources.first?.isOwn == true && !pool.sources.contains(where: showsOwnIsOld) }
+
+  /// Whether the WALs of the other members meet every quorum.
+  var areOthersEnough: Bool { meetEveryQuorum(withOwn: false) }
+
+  /// Whether all intact WALs do.
+  var areEnough: Bool { meetEveryQuorum(withOwn: true) }
+
+  /// The other members that lack a committed entry, if the WALs of the rest are not enough.
+  var laggingPaths: [String] {
+    let commit = members.map(\.commit).max() ?? 0
+    let lagging = sources.filter { !$0.isOwn && $0.log?.lastIndex ?? 0 < commit }
+    let voterCount = configurations.first?.voterIDs.count ?? 0
+    return areEnough && sources.count - lagging.count < voterCount - voterCount / 2
+      ? lagging.map(\.path) : []
+  }
+
+  /// Returns whether a source shows a commit that has no quorum without the member's own WAL,
+  /// although that ends before it.
+  func showsOwnIsOld(_ source: SourceFacts) -> Bool {
+    let voters = (source.configurations.first ?? configurations.first ?? []).voterIDs
+    return source.commit > pool.own.log?.lastIndex ?? 0 && counts(source)
+      && missingCount(at: source.commit, among: voters, ownMayHaveIt: false) > 0
+  }
+
+  /// Whether the commit index of a source can be set beside the WALs.
+  private func counts(_ source: SourceFacts) -> Bool {
+    pool.lastMark(of: source) > 0 && !pool.sources.contains(where: \.isRunning)
+      && (source.isDirectory
+        || pool.claim.result.isAlone && (!pool.mayBeRestored || pool.isOfHistory(source)))
+  }
+
+  private func meetEveryQuorum(withOwn: Bool) -> Bool {
+    let commit = pool.sources.filter(counts).map(\.commit).max() ?? 0
+    return !configurations.isEmpty
+      && configurations.map(\.voterIDs).allSatisfy { voters in
+        let count = sources.count { ($0.isOwn ? withOwn : true) && voters.contains($0.memberID) }
+        let oldCount = missingCount(at: commit, among: voters, ownMayHaveIt: !withOwn)
+        return count > 0 && count - oldCount >= voters.count - voters.count / 2
+      }
+  }
+
+  /// Returns how many WALs may be old copies, because too few voters can have a committed entry.
+  private func missingCount(at index: UInt64, among voters: [UInt64?], ownMayHaveIt: Bool) -> Int {
+    let lacking = sources.filter { source in
+      !(source.isOwn && ownMayHaveIt) && source.log?.lastIndex ?? .max < index
+        && voters.contains(source.memberID)
+    }
+    // Nothing tells which of the other members are the old ones.
+    let deficit = min(voters.count / 2 + 1 - (voters.count - lacking.count), lacking.count)
+    return deficit > 0 ? max(deficit, lacking.count { !$0.isOwn }) : 0
+  }
+}
+
+extension [MemberRecord] {
+  var voterIDs: [UInt64?] { filter { !$0.isLearner }.map(\.id) }
+}
+
+extension Pool {
+  /// Returns the highest index that a source shows to have existed in this log.
+  ///
+  /// An overwritten entry is no mark, and neither is an index from before a restore.
+  func lastMark(of source: SourceFacts) -> UInt64 {
+    guard !isOfOtherLog(source) else { return 0 }
+    if case .overwritten = conflict(of: source) { return source.commit }
+    let roots = mayBeRestored ? [] : source.database?.freeRoots ?? []
+    let behindTear = claim.result.isAlone ? source.log?.entries.last?.index ?? 0 : 0
+    return roots.map(\.index).reduce(
+      max(source.commit, source.log?.lastIndex ?? 0, behindTear),
+      max
+    )
+  }
+
+  /// Whether the cluster was restored, so that free pages may be those of the backup.
+  ///
+  /// Only a restore leaves more revisions than entries.
+  var mayBeRestored: Bool {
+    sources.contains { $0.log?.restoreIndex != nil } || claim.start.revision - 1 > claim.start.index
+  }
+
+  /// Whether a sound database has a later index than the result, and yet no later state.
+  private func isOfOtherLog(_ source: SourceFacts) -> Bool {
+    if case .restored(let backup, _) = claim.base, backup.path == source.path, !source.isOwn {
+      return true
+    }
+    guard !source.isOwn, let database = source.database, database.isWhole,
+      database.index ?? 0 > claim.lastIndex, !sharesEntry(source.log)
+    else { return false }
+    let settings = Settings(database.buckets)
+    return database.revision < revision
+      || mayBeRestored && database.revision == revision
+        && Settings.buckets.allSatisfy {
+          settings.differences(from: history.settings, in: $0).isEmpty
+        }
+  }
+}

@@ -1,0 +1,108 @@
+package import DataDirCheck
+internal import Findings
+
+/// The only code that may say that a repair loses nothing.
+///
+/// It takes a ``Claim`` and the facts of every source, and checks seven clauses. A clause holds
+/// only on evidence: what is damaged, unread or not understood leaves it undecided. No clause has a
+/// threshold or counts votes.
+///
+/// It assumes three things. Unless something contradicts it, a well-formed page is the last one that
+/// was written there and belongs with the WAL beside it, and etcd has rightly applied the entries
+/// that are gone. A write that left no trace cannot be named. The replay is faithful.
+package struct Proof: Sendable {
+  /// What is checked; each has a file in `Clauses`.
+  package enum Clause: String, CaseIterable, Sendable {
+    /// The first state is one that the cluster had.
+    case base
+    /// The entries continue it, and both are of the member's history.
+    case link
+    /// The entries have no gap, and none was overwritten.
+    case run
+    /// No file shows a later entry or row.
+    case end
+    /// Nothing readable contradicts the result.
+    case dissent
+    /// No other member relies on, or alone has, what the result lacks.
+    case quorum
+    /// The files are what the entries make of the first state.
+    case result
+  }
+
+  /// What the check of a clause has come to.
+  package enum Outcome: String, Sendable {
+    /// The files show it.
+    case holds
+    /// The files show the opposite.
+    case fails
+    /// The files do not tell.
+    case undecided
+  }
+
+  /// What is proven of a result.
+  package enum Grade: String, Sendable {
+    /// Nothing is lost.
+    case whole
+    /// It is a state that the cluster had; later writes may be lost.
+    case earlier
+    /// Neither.
+    case unproven
+  }
+
+  /// The lagging members without whose WALs no quorum is met; no file tells one from an old copy.
+  package let laggingPaths: [String]
+  private let rows: [HashedRow]
+  private let lastRevision: Int64
+  /// A clause that is missing here was not checked.
+  private var checked: [Clause: [Objection]] = [:]
+  private let expected: ResultClause
+
+  /// Checks a claim.
+  ///
+  /// - Parameters:
+  ///   - claim: What the repair says.
+  ///   - sources: All that is named, and all files in those directories; the member first.
+  /// - Throws: `FileError` if a source cannot be read again.
+  /// - Complexity: O(*n* log *n*) in the rows and entries of all sources
+  package init(of claim: Claim, in sources: [SourceFacts]) throws {
+    let pool = try Pool(claim, sources)
+    let logs = IntactLogs(pool)
+    (rows, lastRevision) = (pool.history.rows, pool.revision)
+    laggingPaths = logs.laggingPaths
+    expected = ResultClause(pool)
+    checked[.base] = BaseClause(pool).objections()
+    checked[.link] = LinkClause(pool, logs).objections(baseHolds: checked[.base] == [])
+    checked[.run] = RunClause(pool).objections()
+    checked[.end] = EndClause(pool, logs).objections()
+    checked[.dissent] = DissentClause(pool).objections()
+    checked[.quorum] = QuorumClause(pool, logs).objections()
+    checked[.result] = expected.objections(to: claim.result)
+  }
+
+  /// What is proven.
+  package var grade: Grade {
+    let open = Clause.allCases.filter { outcome(of: $0) != .holds }
+    guard !open.isEmpty else { return .whole }
+    return open.allSatisfy { $0 == .end || $0 == .quorum } ? .earlier : .unproven
+  }
+
+  /// Returns what the check of a clause has come to.
+  package func outcome(of clause: Clause) -> Outcome {
+    guard let objections = checked[clause] else { return .undecided }
+    let isCertain = objections.contains { $0.kind == .lost || $0.kind == .changed }
+    return objections.isEmpty ? .holds : isCertain ? .fails : .undecided
+  }
+
+  /// Returns why a clause does not hold.
+  package func objections(to clause: Clause) -> [Objection] { checked[clause] ?? [] }
+
+  /// Returns the row of each key that the result serves.
+  ///
+  /// - Complexity: O(*n*) in the rows
+  package func servedRows() -> [HashedRow] { Array(LiveKeys(rows, at: lastRevision).all) }
+
+  /// Returns what is wrong with the written files, beyond what was known of the plan.
+  package func objections(toWritten result: RepairResult) -> [Objection] {
+    expected.objections(to: result).filter { !objections(to: .result).contains($0) }
+  }
+}

@@ -1,0 +1,109 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirRepair
+internal import Environment
+internal import Findings
+internal import Histories
+internal import ProofReading
+package import PropertyTesting
+internal import RepairProof
+internal import SchemaFormat
+
+/// The proof alone, on claims that no planner would make.
+extension RepairLaws {
+  /// Returns the law that takes a key, lease, user or role out of a whole result.
+  package static func tamperedResult(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("the proof names whatever is taken out of a result", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1)
+      let disk = InMemoryFileSystem(cluster.files)
+      let (whole, sources) = try claim(on: "m1", beside: [], disk)
+      try choices.hold(
+        try Proof(of: whole, in: sources).grade == .whole,
+        "a sound member is not whole"
+      )
+      for bucket in [EtcdBucket.key, .lease, .authUsers, .authRoles] {
+        var (claim, key) = (whole, UInt64?.none)
+        let names = (whole.result.buckets[bucket] ?? [:]).keys.sorted {
+          $0.lexicographicallyPrecedes($1)
+        }
+        if bucket == .key, let row = whole.start.rows.last, !row.isTombstone {
+          key = row.content.key
+          claim.result.rows.removeLast()
+        } else if !names.isEmpty {
+          claim.result.buckets[bucket]?[choices.element(of: names)] = nil
+        } else {
+          continue
+        }
+        let found = try Proof(of: claim, in: sources).objections(to: .result)
+        try choices.hold(
+          found.contains { objection in
+            key.map(objection.keys.contains) ?? (objection.subject == .bucket(bucket))
+          },
+          "what is missing in \(bucket.rawValue) is not named"
+        )
+      }
+    }
+  }
+
+  /// Returns the law that a former leader's overwritten entries are not taken for the committed ones.
+  package static func overwrittenRun(_ traffic: Traffic = .plain, cases: Int = 4) -> Law {
+    traffic.law("the proof tells entries by their terms, too", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .firstIsDeposed)
+      let (claim, sources) = try claim(
+        on: "m1",
+        beside: ["m2", "m3"],
+        InMemoryFileSystem(cluster.files)
+      )
+      guard let own = sources[0].log?.entries.last,
+        sources[1].log?.entries.contains(where: { $0.index == own.index && $0.term > own.term })
+          == true
+      else { try choices.discard() }
+      let proof = try Proof(of: claim, in: sources)
+      try choices.hold(proof.outcome(of: .run) == .fails, "entry \(own.index) counts as committed")
+    }
+  }
+
+  /// Returns the law that a database of another history does not pass under a WAL.
+  package static func foreignBase(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
+    traffic.law("the proof links no WAL to the database of a twin", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1, hasTwin: true)
+      var files = DamagedFiles(cluster, choices)
+      files.apply(.removeDatabase)
+      var (claim, sources) = try claim(
+        on: "twin.db",
+        beside: ["m1"],
+        InMemoryFileSystem(files.files)
+      )
+      (sources[0].isOwn, sources[1].isOwn) = (false, true)
+      guard let log = sources[1].log, log.runs.holds(claim.start.index), !claim.start.rows.isEmpty
+      else { try choices.discard() }
+      (claim.base, claim.log, claim.result.lastIndex) = (.database(sources[0]), log, log.lastIndex)
+      let proof = try Proof(of: claim, in: sources.reversed())
+      try choices.hold(proof.outcome(of: .link) != .holds, "the twin is linked")
+    }
+  }
+
+  /// Claims that a path, as it is, is a whole member that goes on alone.
+  private static func claim(on path: String, beside others: [String], _ disk: InMemoryFileSystem)
+    throws -> (Claim, [SourceFacts])
+  {
+    let all = try ([path] + others).compactMap { path in
+      let report = try Verifier(disk, runner: SerialRunner()).verify(path)
+      return try Witnesses(report, on: disk, progress: SilentProgress())
+    }
+    var sources = try all.map(SourceFacts.init)
+    (sources[0].isOwn, sources[0].isDiscarded) = (true, true)
+    guard let index = sources[0].database?.index else {
+      throw Falsified("\(path) has no database")
+    }
+    var claim = Claim(
+      RepairResult(consistentIndex: index, lastIndex: sources[0].log?.lastIndex ?? index)
+    )
+    claim.begin(with: all[0], sources[0])
+    claim.takeStartAsResult()
+    claim.log = sources[0].log
+    return (claim, sources)
+  }
+}
