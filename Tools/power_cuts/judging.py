@@ -18,8 +18,8 @@ from .traces import database_of, indexes_in, traces_of
 HURT_COUNT_MIN = 40
 COUNTS = [
     "cuts", "etcd is dead", "etcd serves wrong data", "etcd lacks only writes without a trace",
-    "hurt, and offered a state that existed", "offered a state with doubtful versions",
-    "refused, and nothing can be read", "whole results",
+    "hurt, and offered a state that existed", "offered a likely state", "likely states that never existed",
+    "refused, and nothing can be read", "graded whole", "graded earlier", "graded unproven", "whole results",
     "whole results that ask for --accept-loss", "results with a loss", "keys wrong", "keys named",
     "keys wrong and named", "keys wrong in a declared range", "keys wrong without a trace", "cuts that break a rule"]
 
@@ -136,6 +136,10 @@ class Trial:
             self.counts["refused, and nothing can be read"] += not self.traces.can_be_read
             return False
         served = self.serve(result, "the result")
+        grade = plan["proof"]["grade"]
+        self.counts[f"graded {grade}"] += 1
+        if served is not None and grade == "earlier" and not moments_of(served, self.writes, with_leases=False):
+            self.faults.append("never existed: the result that is graded earlier")
         is_offered = served is not None and self.judge_most_data(served, plan["losses"])
         return self.judge_consistent(plan["consistent"], work / "consistent") if "consistent" in plan else is_offered
 
@@ -157,7 +161,7 @@ class Trial:
         """Each wrong key and lease is named, or its last write is declared or has left no trace."""
         traced_writes = self.writes[:self.traces.traced_count]
         wanted, traced = state_after(self.writes), state_after(traced_writes)
-        named = named_keys([loss for loss in losses if loss.get("doubt") != "version"])
+        named = named_keys(losses)
         counts, unnamed = Counter({"keys named": len(named)}), []
 
         def is_in_range(item: str) -> bool:
@@ -197,9 +201,13 @@ class Trial:
         served = self.serve(result, "the consistent result")
         if served is None:
             return False
-        unnumbered = named_keys([loss for loss in offer["losses"] if loss.get("doubt") == "version"])
-        self.counts["offered a state with doubtful versions"] += bool(unnumbered)
-        moments = moments_of(served, self.writes, with_leases=False, unnumbered=unnumbered)
+        moments = moments_of(served, self.writes, with_leases=False)
+        if offer["grade"] == "unproven":
+            self.counts["offered a likely state"] += 1
+            self.counts["likely states that never existed"] += not moments
+            if not moments:
+                self.judge_losses(served, offer["losses"], "the likely result")
+                return False
         if not moments or any(row.lease and str(row.lease) not in served.leases for row in served.keys.values()):
             self.faults.append("never existed: the consistent result" + (" has keys without their lease" * bool(moments)))
             return False
@@ -210,18 +218,7 @@ class Trial:
             self.faults.append(f"too old: {self.place(moments[-1])} is offered, "
                                f"and the log is whole up to {self.place(self.traces.whole_count)}")
         self.judge_losses(served, offer["losses"], "the consistent result")
-        return self.judge_exact(offer["exactRevision"], result.with_name("exact")) if "exactRevision" in offer \
-            else not unnumbered
-
-    def judge_exact(self, revision: int, result: Path) -> bool:
-        """Beside a state with doubtful versions, an earlier one may be offered in which nothing differs."""
-        self.repair(self.data, "--revision", str(revision), "--output", result, "--accept-loss")
-        served = self.serve(result, f"revision {revision}") if result.exists() else None
-        moments = moments_of(served, self.writes, with_leases=False) if served else []
-        is_exact = any(count and self.writes[count - 1].revision == revision for count in moments)
-        if not is_exact:
-            self.faults.append(f"other state: --revision {revision} is offered as exact, and not served")
-        return is_exact
+        return True
 
 
 def print_table(columns: dict[str, Counter[str]]) -> None:

@@ -61,20 +61,12 @@ def state_after(writes: list[Write]) -> State:
     return state
 
 
-def moments_of(served: State, writes: list[Write], with_leases: bool = True,
-               unnumbered: frozenset[str] = frozenset()) -> list[int]:
-    """Returns each number of writes after which the member had exactly this state.
-
-    For the keys in `unnumbered`, version and create_revision are not compared.
-    """
-    def compared(keys: dict[str, Row]) -> dict[str, Row]:
-        blank = {key: keys[key]._replace(create_revision=0, version=0) for key in unnumbered if key in keys}
-        return keys | blank if blank else keys
-
-    state, moments, wanted = State(), [], compared(served.keys)
+def moments_of(served: State, writes: list[Write], with_leases: bool = True) -> list[int]:
+    """Returns each number of writes after which the member had exactly this state."""
+    state, moments = State(), []
     for count, write in enumerate([Write(0, 1), *writes]):
         state.apply(write)
-        if compared(state.keys) == wanted and (not with_leases or state.leases == served.leases):
+        if state.keys == served.keys and (not with_leases or state.leases == served.leases):
             moments.append(count)
     return moments
 
