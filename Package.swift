@@ -196,7 +196,7 @@ let package = Package(
     module("DataDir/Explaining", formats + ["Findings"]),
     module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
     module("DataDir/Replay", engines + directory + ["Cryptography"]),
-    module("DataDir/ProofReading", engines + directory + ["RepairProof", "Replay"]),
+    module("DataDir/ProofReading", engines + directory + ["RepairProof", "Replay", "WALStore"]),
     module("DataDir/DataDirWriting", member + directory + ["ProofReading", "Replay"]),
     module("DataDir/KubernetesObjects", cores + ["Cryptography", "DataDirReading"]),
     module(
