@@ -32,7 +32,7 @@ struct BaseClause {
     if !isUnchanged, found.isEmpty { found = brokenChains() }
     found += contradictions(of: database)
     // In a tree with pages of different commits, only the rows show that the root is the right one.
-    let hasLastRow = start.rows.last.map { $0.isReached && database.hasIntact($0) } ?? true
+    let hasLastRow = start.rows.last.map(database.hasIntact) ?? true
     found += buckets(
       of: database,
       found.isEmpty && hasLastRow || !database.spans.isEmpty ? copies : Array(copies.dropFirst())
