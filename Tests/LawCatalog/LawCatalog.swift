@@ -30,6 +30,11 @@ package enum LawCatalog {
     suite("replay", "replay", ["rows": ReplayLaws.rows()]),
     suite("repair under damage", "repair", repair(.plain)),
     suite("repair with varied traffic", "varied", repair(.varied)),
+    suite(
+      "histories of sound files",
+      "kinship",
+      ["kinds": HistoryLaws.kinship(), "order": HistoryLaws.symmetry()]
+    ),
     LawSuite(
       "cluster under faults",
       ClusterFocus.allCases.map {
