@@ -32,8 +32,10 @@ struct PlanRanking {
     return (sizes.certain, rank, plan.proof.map(dissentWeight) ?? 0, sizes.possible)
   }
 
-  /// Whether a loss says that a sound member is not what it seems. Nothing is written or given up,
-  /// so other voters do not matter, nor a value that a second member confirms.
+  /// Whether a loss says that a sound member is not what it seems.
+  ///
+  /// Nothing is written or given up, so other voters do not matter, nor a value that a second
+  /// member confirms.
   func isDoubt(_ loss: DataLoss, by proof: Proof) -> Bool {
     switch loss.subject {
     case .keptRows(.disputed):

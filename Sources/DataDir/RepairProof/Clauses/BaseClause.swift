@@ -171,7 +171,9 @@ struct BaseClause {
 
   // MARK: After the compaction
 
-  /// Every later revision has rows, which never change. So any page that has them proves them.
+  /// Every later revision has rows, which never change.
+  ///
+  /// So any page that has them proves them.
   private func laterRows(_ copies: [Copy], afterProvenRows: Bool) -> [Objection] {
     let first = max(start.compaction, 1)
     var (missing, open, last) = ([ClosedRange<Int64>](), [ClosedRange<Int64>](), first)

@@ -74,8 +74,10 @@ struct LinkClause {
   }
 
   /// Whether the run has written the newest row of the base, and no write around those rows is
-  /// unexplained. Between two revisions, their numbers show that nothing was written. After the last one,
-  /// so does a term that has not changed: no copy goes on from there without an election.
+  /// unexplained.
+  ///
+  /// Between two revisions, their numbers show that nothing was written. After the last one, so
+  /// does a term that has not changed: no copy goes on from there without an election.
   private func overlaps(_ database: DatabaseFacts) -> Bool {
     guard let row = start.rows.last(where: \.isPut),
       pool.run.writes[0...start.index].contains(where: { $0.content == row.content })

@@ -12,7 +12,9 @@ internal import MVCCStore
 internal import ProtoWire
 internal import SchemaFormat
 
-/// What the entries of a run make of a first state. The replay looks at no other database.
+/// What the entries of a run make of a first state.
+///
+/// The replay looks at no other database.
 struct History: Sendable {
   /// The state after an entry.
   struct Moment: Sendable {

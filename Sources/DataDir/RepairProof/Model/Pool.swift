@@ -110,8 +110,10 @@ final class Pool {
     return theirs.term > ours.term && !isSettled ? .overwrites(from: index) : .fork(at: index)
   }
 
-  /// Whether a WAL has a request of the run. One that an earlier repair has copied shows nothing:
-  /// that repair may have given up rows of the older files.
+  /// Whether a WAL has a request of the run.
+  ///
+  /// One that an earlier repair has copied shows nothing: that repair may have given up rows of the
+  /// older files.
   func sharesEntry(_ log: LogFacts?) -> Bool {
     log?.entries.after(repairedIndex).contains { $0.isUnique && run.has($0) } == true
   }
