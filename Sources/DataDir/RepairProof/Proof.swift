@@ -51,8 +51,9 @@ package struct Proof: Sendable {
 
   /// The lagging members without whose WALs no quorum is met; no file tells one from an old copy.
   package let laggingPaths: [String]
+  /// The revision that the entries lead to, before any bump.
+  package let lastRevision: Int64
   private let rows: [HashedRow]
-  private let lastRevision: Int64
   /// A clause that is missing here was not checked.
   private var checked: [Clause: [Objection]] = [:]
   private let expected: ResultClause

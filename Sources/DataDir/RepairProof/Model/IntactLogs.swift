@@ -40,6 +40,7 @@ struct IntactLogs {
       return log.hasEnd && (member.isOwn || !log.isTorn || member.database?.isWhole == true)
         && !(log.goesOnBehindTear && isAlone)
         && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
+        && pool.lastAppliedEntry(of: member) <= log.lastIndex
         && !(member.isOwn && member.database?.lastRevision ?? 0 > pool.history.revision
           && pool.history.isComplete && pool.claim.lastIndex >= log.lastIndex)
     }
@@ -117,6 +118,19 @@ extension Pool {
       max(source.commit, source.log?.lastIndex ?? 0, behindTear),
       max
     )
+  }
+
+  /// Returns an entry that a member has applied at least, by the last row on its pages.
+  ///
+  /// A damaged database may have no index, or an old one, and yet rows that its WAL cannot have made.
+  /// Without a restore, each revision after the first takes an entry.
+  fileprivate func lastAppliedEntry(of source: SourceFacts) -> UInt64 {
+    guard let database = source.database, !database.isWhole,
+      let row = (database.rows.suffix(1) + database.laterRows.suffix(1)).filter(history.rows.has)
+        .max(by: { $0.sum.main < $1.sum.main })
+    else { return 0 }
+    return history.entry(making: row.sum.main) ?? overlap.maker(of: row.sum.main)?.index
+      ?? (mayBeRestored ? 0 : UInt64(clamping: row.sum.main - 1))
   }
 
   /// Whether the cluster was restored, so that free pages may be those of the backup.

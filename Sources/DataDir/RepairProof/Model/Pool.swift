@@ -52,6 +52,9 @@ final class Pool {
         $0.index ?? 0 > start.index || $0.lastRevision > start.revision
           || !$0.isWhole && $0.index == start.index
       } || all.contains { $0.log?.lastIndex ?? 0 > claim.lastIndex || $0.log?.hasEnd == false }
+      // A result that may lack writes is graded with its revision.
+      || result.isAlone
+        && all.contains { $0.commit > claim.lastIndex || $0.configurations.joined().count > 1 }
     history = try History(
       claim,
       run,
