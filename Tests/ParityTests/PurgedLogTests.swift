@@ -104,8 +104,10 @@ struct PurgedLogTests {
         #"printf 'mod("new") = "0"\n\nput new refused\n\n\n' | \#(etcdctl) txn"#
       )
       try #require(refused.errors.contains("space exceeded"), "\(refused)")
-      try server.control("alarm", "disarm")
-      try server.update("new", "put new accepted")
+      // etcd raises the alarm for a refused request a moment later, perhaps after it was disarmed.
+      let create = #"printf 'mod("new") = "0"\n\nput new accepted\n\n\n' | \#(etcdctl) txn"#
+      let accepted = try folder.run("until \(etcdctl) alarm disarm && \(create); do :; done")
+      try #require(accepted.output.contains("SUCCESS"), "\(accepted)")
     }
     try #require(try folder.repair("m", acceptsLoss: true).status == 1)
     #expect(try folder.start("new").control("get", "new") == "new\naccepted\n")
