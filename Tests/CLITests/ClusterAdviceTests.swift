@@ -103,7 +103,11 @@ struct ClusterAdviceTests {
     }
     let seesLoss = verified.output.contains("which none of these WALs has")
     try choices.hold(!seesLoss || outage.complete == nil, "a loss, although a member has all")
-    let isKept = plan.fates.allSatisfy { $0.fate == "kept" } && !plan.summary.contains("--alone")
+    // A torn tail is only a warning, and the plan cuts it off because some releases do not.
+    let torn = report.targets.filter { $0.verdict == "warnings" }.map(\.path)
+    let isKept =
+      plan.fates.allSatisfy { $0.fate == "kept" || $0.fate == "repaired" && torn.contains($0.path) }
+      && !plan.summary.contains("--alone")
     try choices.hold(
       isKept || outage.complete == nil || verified.status != 0,
       "status 0, although a member must change"
@@ -162,7 +166,7 @@ struct ClusterAdviceTests {
       Set(outage.undamaged).isSubset(of: started) || !outage.hasMajority,
       "a member of an undamaged majority is replaced"
     )
-    try outage.checkCluster(of: started, filled: named(/then fill (.*) from it/))
+    try outage.checkCluster(of: started)
   }
 
   @Test func `no plan starts a member whose files are not where etcd looks`() throws {
@@ -179,7 +183,7 @@ struct ClusterAdviceTests {
     let desk = try Desk("cp -R '\(members)'/m? . && truncate -s 135100 m1/member/wal/*.wal")
     let run = try desk.run("assay verify m1 m2 m3")
     #expect(run.status == 0 && !run.output.contains("member replace"), "\(run)")
-    #expect(run.output.contains("assay repair m1 --in-place"), "\(run)")
+    #expect(run.output.contains("assay repair m1 m2 m3 --in-place"), "\(run)")
   }
 
   @Test func `the command to go on alone keeps the other members as sources`() throws {

@@ -35,7 +35,7 @@ struct DigestTests {
     let report = try desk.run("cp -a r copy; \(changeValue); assay verify r x copy").output
     let command = try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").output.1
     #expect(!command.contains("--accept-loss") && !report.contains("error   copy"), "\(report)")
-    #expect(try desk.run(String(command)).status == 1)
+    #expect(try desk.run(String(command)).output.contains("repaired in place"))
     let values = try ["r", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
     #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\n"))
   }

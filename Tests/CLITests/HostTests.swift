@@ -14,7 +14,9 @@ struct HostTests {
 
   /// Returns the block of commands that a report has.
   private func steps(of run: Run) throws -> String {
-    String(try #require(run.output.firstMatch(of: /(?s)\n  \(set -e\n.*\n  \)\n/), "\(run)").output)
+    String(
+      try #require(run.output.firstMatch(of: /(?s)\n  \(set -e\n.*?\n  \)\n/), "\(run)").output
+    )
   }
 
   @Test(arguments: [
@@ -50,7 +52,7 @@ struct HostTests {
     let report = try hosts.run("assay verify \(options) m1 ssh://cp2$PWD/\(odd) ssh://cp3$PWD/m3")
     #expect(report.status == 4)
     let done = try hosts.run("rm -f bin/reached; " + steps(of: report))
-    #expect(done.status == 1, "\(done)")
+    #expect(done.status == 0 && done.output.contains("repaired in place"), "\(done)")
     #expect(try hosts.run("assay mvcc get \(odd) --prefix ''") == before)
     #expect(
       try hosts.run("test ! -e x && test ! -e /x && test $(sort -u bin/reached) = cp2").status == 0
@@ -61,7 +63,7 @@ struct HostTests {
     let writing = "for m in m1 m2 m3; do assay digest --with-errors $m $m.digest; done"
     let report = try hosts.run("\(zeroPages); \(writing) >/dev/null; assay verify m?.digest")
     #expect(report.status == 4)
-    #expect(try hosts.run(steps(of: report)).status == 1)
+    #expect(try hosts.run(steps(of: report)).output.contains("repaired in place"))
     #expect(try hosts.run("test -s bin/reached && assay verify m1 m2 m3").status == 0)
   }
 

@@ -21,7 +21,7 @@ struct MixedMembersTests {
   func `a fork that only a third source shows is no lagging member`(paths: String) throws {
     let desk = try desk("forked")
     let plan = try desk.run("assay verify \(paths)").output
-    #expect(!plan.contains("(set -e"), "\(plan)")
+    #expect(plan.hasPrefix("the cluster has split") && !plan.contains("\nPlan "), "\(plan)")
     for first in ["m1", "m2"] { #expect(plan.contains("`assay repair \(first) "), "\(plan)") }
   }
 
@@ -42,7 +42,7 @@ struct MixedMembersTests {
 
   @Test func `the databases of an earlier cluster do not make a healthy member stale`() throws {
     let plan = try desk("founded-again").run("assay verify m1 m2 m3").output
-    #expect(plan.contains("Start m2 alone") && !plan.contains("lacks entries 60 to"), "\(plan)")
+    #expect(plan.contains("Let m2 go on alone") && !plan.contains("lacks entries 60 to"), "\(plan)")
   }
 
   @Test func `a database from before a restore does not continue with a purged WAL`() throws {

@@ -76,7 +76,7 @@ struct MixedOriginTests {
     let run = try desk.run("assay verify m1 m2 m3")
     #expect(run.status == 4 && run.output.contains("has 3 voters"), "\(run)")
     #expect(
-      run.output.contains("Start m2 and m3, which have every committed entry, then replace m1")
+      run.output.contains("Start m2 and m3, then replace m1")
     )
     #expect(try desk.run("assay repair m1 m2 m3 --accept-loss --output new").status == 1)
     #expect(try desk.keys(of: "new") == desk.keys(of: "m2"))

@@ -5,10 +5,15 @@ import Testing
 import ToolDriver
 
 extension Desk {
-  /// Returns the printed commands of `assay verify`.
+  /// Returns the printed commands of `assay verify`, without those that need a real server.
+  ///
+  /// These are the starts by hand and the checks, which `WholePlanTests` runs.
   func steps(_ arguments: String) throws -> [String] {
     try run("assay verify \(arguments)").output.split(separator: "\n")
-      .filter { $0.firstMatch(of: /^  [a-z]/) != nil }.map { String($0.dropFirst(2)) }
+      .filter { $0.firstMatch(of: /^  [a-z]/) != nil }.filter {
+        !$0.hasPrefix("  nohup ") && !$0.hasPrefix("  assay member wait --endpoints")
+      }
+      .map { String($0.dropFirst(2).replacing(" || test $? = 1", with: "")) }
   }
 }
 
@@ -108,7 +113,9 @@ struct RecoveryTests {
       #expect(try desk.run(verify).output.contains("/obj-"))
       #expect(try !desk.run(verify + " --redact").output.contains("obj-"))
     }
-    #expect(try desk.steps("m1 m2 old").isEmpty)
+    #expect(
+      try PrintedPlan(json: desk.run("assay verify m1 m2 old -w json").output).situation == "choose"
+    )
   }
 
   @Test func `the first line names the objects of damaged pages, unless it is redacted`() throws {
@@ -132,7 +139,10 @@ struct RecoveryTests {
     throws
   {
     let desk = try Desk(three)
-    #expect(try desk.steps("m1") == ["assay repair m1 --alone"])
+    #expect(try desk.steps("m1").isEmpty)
+    #expect(
+      try desk.steps("m1 --alone").contains("assay repair m1 --alone --in-place --accept-loss")
+    )
     let asked = try desk.run("assay repair m1 --alone --in-place")
     #expect(asked.status == 4 && asked.output.contains("the last writes, which only m3 and m2 had"))
     #expect(try desk.run("assay repair m1 m2 --alone --in-place").status == 1)

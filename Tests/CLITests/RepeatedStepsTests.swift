@@ -44,14 +44,17 @@ struct RepeatedStepsTests {
       )
     }
     let run = try desk.run("assay verify m1 m2 m3")
-    #expect(run.output.contains("LOSES") && run.output.contains("m1/member.old"), "\(run)")
-    // Later, m1 has the entries of the running cluster; the same step must not set them aside.
-    let setAside = try command("assay member set-aside m1", in: run)
+    #expect(
+      run.output.contains("may have what is lost") && run.output.contains("m1/member.old"),
+      "\(run)"
+    )
+    // Later, m2 has the entries of the running cluster; the same step must not set them aside.
+    let setAside = try command("assay member set-aside m2", in: run)
     try #require(try desk.run("\(setAside) && \(setAside)").status == 0)
-    #expect(try desk.run("assay verify m1").errors.contains("rmdir m1/member/snap/db"))
-    let again = try desk.run("rm -r m1/member && cp -R m3/member m1 && \(setAside)")
+    #expect(try desk.run("assay verify m2").errors.contains("rmdir m2/member/snap/db"))
+    let again = try desk.run("rm -r m2/member && cp -R m3/member m2 && \(setAside)")
     #expect(again.status == 4, "\(again)")
-    #expect(try desk.run("cmp m1/member/snap/db m3/member/snap/db").status == 0)
+    #expect(try desk.run("cmp m2/member/snap/db m3/member/snap/db").status == 0)
   }
 
   @Test func `a member without any data is not healthy beside a backup with keys`() throws {

@@ -24,7 +24,7 @@ struct StepsTests {
     let desk = try Desk("\(zeroMetaPages) && \(unit(for: "d"))")
     let pasted = try desk.run(
       "{ echo 'systemctl() { echo \"systemctl $*\"; test $1 != \(failing); }'; "
-        + "assay verify --deployment env | grep '^  [a-z#()]'; echo 'echo status $?'; } > pasted; "
+        + "assay verify --deployment env | grep '^  [a-z#()]' | grep -v 'wait --endpoints'; echo 'echo status $?'; } > pasted; "
         + "PATH=${ASSAY%/*}:$PATH \(shell) < pasted | grep -e ^systemctl -e ^status; ls d"
     )
     let whole = "systemctl start store\nstatus 0\nmember\nmember.before-repair\n"

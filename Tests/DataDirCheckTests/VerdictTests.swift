@@ -40,7 +40,7 @@ struct VerdictTests {
     #expect(torn.severity == .warning)
     #expect(torn.repair == .proof)
     #expect(torn.consequence.contains("writes after entry \(last) may be lost"))
-    #expect(torn.steps.allSatisfy { $0.lossText != nil })
+    #expect(torn.steps.firstAction?.lossText != nil)
     for start in report.start where start.outcome == .servesAll {
       let assumed = "no acknowledged write after entry \(last), where the WAL is torn"
       #expect(start.assumptions.map(\.text).contains(assumed))
@@ -50,11 +50,17 @@ struct VerdictTests {
   @Test func `a log is begun anew after the database, and what that loses is named`() throws {
     let later = files { $0[end($0) - 300] ^= 1 }
     let cut = try #require(try advised(later, "").groups.first)
-    #expect(cut.steps.map(\.command.text) == ["assay repair / --in-place --accept-loss"])
+    #expect(
+      cut.steps.map(\.command.text) == [
+        "assay member wait /", "assay repair / --in-place --accept-loss",
+      ]
+    )
     #expect(cut.steps.last?.lossText?.hasPrefix("entr") == true, "\(cut.steps)")
     let earlier = files { $0[2000] ^= 1 }
     let whole = try #require(try advised(earlier, "").groups.first)
-    #expect(whole.steps.map(\.command.text) == ["assay repair / --in-place"])
+    #expect(
+      whole.steps.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
+    )
   }
 
   /// Servers compare the checksum of a record before they look at its type.
@@ -74,7 +80,7 @@ struct VerdictTests {
     files[name] = files.removeValue(forKey: EtcdDirectory.segmentPath)
     let report = try advised(files, "")
     let steps = report.groups.first?.steps.map(\.command.text)
-    #expect(steps == ["assay repair / --in-place"], "\(report.lines)")
+    #expect(steps == ["assay member wait /", "assay repair / --in-place"], "\(report.lines)")
   }
 
   @Test func `a 3-6 member is recognized before its database has the version`() throws {
@@ -220,7 +226,9 @@ struct VerdictTests {
     image.set("meta", MetaKey.consistentIndex.rawValue, bigEndian(9))
     let group = try #require(try advised(image.files(), "/", replays: true).groups.first)
     #expect(group.first.problem == .indexBehindRows)
-    #expect(group.steps.map(\.command.text) == ["assay repair / --in-place"])
+    #expect(
+      group.steps.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
+    )
     #expect(group.steps.first?.lossText == nil)
   }
 
@@ -228,7 +236,7 @@ struct VerdictTests {
   {
     let new = (0...1).flatMap(newMetaPage)
     let steps = try advised(["d/member/snap/db": new], "d").groups.first?.steps ?? []
-    #expect(steps.map(\.purpose) == [.setEmptyAside, .allowFirstStart])
+    #expect(steps.dropFirst().map(\.purpose) == [.setEmptyAside, .allowFirstStart])
     let used = Array(EtcdImage(.sample()).encoded.prefix(8192))
     let others = try advised(["d/member/snap/db": used], "d").findings.flatMap(\.steps)
     #expect(!others.contains { $0.purpose.setsAside })

@@ -111,6 +111,15 @@ final class PeerCluster {
   /// Runs printed commands in order; a server's stays until the end.
   func carryOut(_ commands: [String]) throws {
     for command in commands {
+      // This step waits for the operator to start a member.
+      if let place = members.firstIndex(where: {
+        command == "assay member wait \($0.name) --running"
+      }),
+        members[place].process?.isRunning != true
+      {
+        try start(place)
+        try waitForLeader(place)
+      }
       guard command.hasPrefix("etcd ") else {
         try runUntilHealthy(command)
         continue

@@ -58,14 +58,14 @@ package struct ChangingOutage: ClusterOutage {
   }
 
   /// Starts members, the last leader last, and compares what any of them serves with the ledger.
-  package func checkCluster(of started: [String], filled: [String]) throws {
+  package func checkCluster(of started: [String]) throws {
     let (group, places) = (cluster.group, cluster.ids.indices)
     defer { for place in places { _ = Result { try group.stop(place) } } }
     for place in places {
       try group.replaceFiles(of: place, by: started, in: folder)
     }
     var served = false
-    for names in [started.filter { $0 != complete }, started.filter { $0 == complete }, filled] {
+    for names in [started.filter { $0 != complete }, started.filter { $0 == complete }] {
       for place in places where names.contains(ChangingCluster.name(place)) {
         let (id, members) = (cluster.ids[place], cluster.members)
         try group.start(place) {
@@ -75,7 +75,7 @@ package struct ChangingOutage: ClusterOutage {
       group.pass(20_000)
       served = try checkAnswers()
     }
-    try choices.hold(served, "no member of \(started + filled) serves")
+    try choices.hold(served, "no member of \(started) serves")
   }
 
   /// Compares the keys of each member that answers, and returns whether there is one.

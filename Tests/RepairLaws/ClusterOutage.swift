@@ -17,7 +17,7 @@ package protocol ClusterOutage {
   var hasMajority: Bool { get }
 
   /// Starts some members on their directories, then others on empty ones, and checks their data.
-  func checkCluster(of started: [String], filled: [String]) throws
+  func checkCluster(of started: [String]) throws
   /// Starts a single-member cluster on a directory, and checks its data.
   func checkLoneMember(in name: String) throws
 }
@@ -28,17 +28,17 @@ extension ClusterOutage {
 }
 
 extension MemberGroup {
-  /// Starts members on their files in `folder`, wave by wave, and then others without files.
+  /// Starts members on their files in `folder`, wave by wave.
   ///
   /// - Returns: What each member of the waves serves in the end.
-  func serve(_ folder: String, starting waves: [[String]], filling filled: [String]) throws
+  func serve(_ folder: String, starting waves: [[String]]) throws
     -> [(name: String, state: Ledger.State)]
   {
     let (names, started) = (options.map(\.name), Array(waves.joined()))
     for place in names.indices { try stop(place) }
     defer { for place in names.indices { _ = Result { try stop(place) } } }
     for place in names.indices { try replaceFiles(of: place, by: started, in: folder) }
-    for wave in waves + [filled] {
+    for wave in waves {
       for place in wave.compactMap(names.firstIndex) { try start(place) }
       pass(20_000)
     }

@@ -76,9 +76,9 @@ package struct PartialOutage: ClusterOutage {
   }
 
   /// Starts members, the complete one last, and compares each with the ledger.
-  package func checkCluster(of started: [String], filled: [String]) throws {
+  package func checkCluster(of started: [String]) throws {
     let waves = [started.filter { $0 != complete }, started.filter { $0 == complete }]
-    for (name, state) in try MemberGroup(3).serve(folder, starting: waves, filling: filled) {
+    for (name, state) in try MemberGroup(3).serve(folder, starting: waves) {
       // A member that catches up raises its own alarm when it applies a refused put.
       try check(state, of: name, without: .alarm)
     }

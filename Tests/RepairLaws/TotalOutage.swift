@@ -67,8 +67,8 @@ package struct TotalOutage: ClusterOutage {
   }
 
   /// Starts members, and compares each with the ledger.
-  package func checkCluster(of started: [String], filled: [String]) throws {
-    let served = try MemberGroup(3).serve(folder, starting: [started], filling: filled)
+  package func checkCluster(of started: [String]) throws {
+    let served = try MemberGroup(3).serve(folder, starting: [started])
     for (name, state) in served { try check(state, of: name) }
   }
 

@@ -32,7 +32,9 @@ struct ReportPageTests {
     let setting = Recovery.Setting(RepairPlanner(disk, runner: SerialRunner()))
     let recovery = try Recovery(of: found, comparison: comparison, setting)
     let reports = recovery.reports
-    let bytes = try ReportPage(reports, comparison: recovery.comparison).bytes(reading: disk)
+    let bytes = try ReportPage(reports, comparison: recovery.comparison, plan: recovery.plan).bytes(
+      reading: disk
+    )
     return (String(decoding: bytes, as: UTF8.self), reports)
   }
 
@@ -82,7 +84,9 @@ struct ReportPageTests {
       #expect(header.contains("<h1>" + reports[0].groups.verdictText), "\(recipe.name)")
       guard let step = reports[0].groups.flatMap(\.steps).first else { continue }
       let command: Markup = "\(step.command.text)"
-      #expect(Array(part(of: header, "<pre>", "</pre>").utf8) == command.bytes)
+      let lines = part(of: header, "<pre>", "</pre>").split(separator: "\n")
+      let first = lines.first { !$0.hasPrefix("#") && $0 != "(set -e" }
+      #expect(first?.utf8.starts(with: command.bytes) == true, "\(recipe.name)")
       commandCount += 1
     }
     #expect(commandCount > 10)

@@ -22,7 +22,9 @@ struct BriefReportTests {
     let (brief, whole) = (try desk.run("assay verify d"), try desk.run("assay verify -v d"))
     let lines = [brief, whole].map { $0.output.split(separator: "\n") }
     let commands = lines.map { $0.filter { $0.hasPrefix("  assay ") } }
-    #expect(brief.status == 4 && lines[0].count <= 24, "\(brief)")
+    // What is wrong, and the first option up to the command that repairs.
+    let first = try #require(lines[0].firstIndex { $0.hasPrefix("  assay repair") }, "\(brief)")
+    #expect(brief.status == 4 && first < 24, "\(brief)")
     #expect(lines[0].first == lines[1].first && lines[0].last == lines[1].last)
     #expect(commands[0] == commands[1] && !commands[0].isEmpty)
   }

@@ -15,7 +15,7 @@ extension Command {
     "makes a directory on which etcd starts from a damaged one",
     discussion: """
       Verifies the data directory PATH and plans its repair: the steps, why the result can be
-      trusted, and what is lost. Without --output nothing is written.
+      trusted, and what is lost. Without --output or --in-place nothing is written.
 
       With --output DIR it writes the repaired directory, which gets its name only when it is
       complete, synced and verified. PATH is only read, so it remains as a backup. The new
@@ -39,8 +39,8 @@ extension Command {
       --skip-hash-check` make a new member of it.
 
       OTHER names directories of other members, backups, or folders of them. They prove what a
-      damaged WAL has held, and give rows or a whole database; a backup that reaches into the WAL
-      loses nothing. Each counts only as far as its rows and entries show that it is of the history
+      damaged WAL has held, and give rows or a whole database.
+      Each counts only as far as its rows and entries show that it is of the history
       of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its WAL.
       A file of `assay digest` shows which values have changed, and which writes are lost.
       Of a sound member at ssh://[USER@]HOST/PATH, only the rows that are needed are fetched.

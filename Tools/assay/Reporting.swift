@@ -53,7 +53,7 @@ extension Output {
       lines += table.lines(fitting: columnCount) + [""]
     }
     lines += report.unproven.flatMap { form.wrap($0, after: "unproven  ") }
-    return lines + [report.lastLine(form)]
+    return lines + form.planLines + [report.lastLine(form)]
   }
 
   /// Returns text in the color of a severity; nil stands for a clean result.

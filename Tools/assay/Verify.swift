@@ -27,8 +27,11 @@ extension Command {
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
       A tree shows which file is of which history, and where histories fork. Beside another
-      path, a folder of backups stands for all of them. The commands that bring the cluster back
-      are printed last.
+      path, a folder of backups stands for all of them.
+
+      The plan comes last: every command up to a serving cluster. Where something is lost, it has
+      several options, each with its loss. Name the directory of each member, also an empty one.
+      With --alone, the members that are not named count as lost for good.
 
       A path ssh://[USER@]HOST/PATH is verified by assay on that host, and only checksums travel.
       A file of `assay digest` stands for its member; beside that member, it proves the values
@@ -52,7 +55,7 @@ extension Command {
       """,
     arguments: [.verifiedPaths],
     options: [
-      .verbose, .reportFormat, .failOn, .listAll, noReplay, html, .redact, .logDirectory,
+      .verbose, .reportFormat, .failOn, .listAll, alone, noReplay, html, .redact, .logDirectory,
       .deployment, .unit,
     ]
       + Option.hosts + Option.nightly,
@@ -79,6 +82,7 @@ extension Argument {
 }
 
 private let html = Option.text("html", "FILE", "also write a page for a browser; must not exist")
+private let alone = Option.flag("alone", "the members that are not named are lost for good")
 private let noReplay = Option.flag(
   "no-replay",
   "do not compare the rows with the WAL"
@@ -90,6 +94,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   options.walDirectory = arguments.text(.logDirectory)
   (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
   (options.replays, options.redacts) = (!arguments.has(noReplay), output.redaction == .on)
+  options.areOthersLost = arguments.has(alone)
   let result = try nightly.verify(
     arguments.all(.verifiedPaths),
     options,
@@ -104,6 +109,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
     var page = ReportPage(
       result.reports,
       comparison: result.comparison,
+      plan: result.plan,
       histories: result.histories,
       failures: result.failures,
       headline: result.headline

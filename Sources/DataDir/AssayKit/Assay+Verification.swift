@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import DataDirWriting
 internal import Environment
 internal import Histories
 internal import RemoteFiles
@@ -13,7 +14,9 @@ internal import Unpacking
 
 /// The order of a verification: each path alone, all of them together, and then the recovery.
 extension Assay {
-  func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
+  func verification(_ member: DeployedPaths, replays: Bool, areOthersLost: Bool = false) throws
+    -> Verification
+  {
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     var result = Verification([])
     (result.remarks, result.failures) = (member.remarks, member.failures)
@@ -38,26 +41,45 @@ extension Assay {
     }
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
+    setting.fetch = { report in
+      try check(
+        report.path,
+        walDirectory: report.parts?.layout.outerLogPath,
+        replays: true,
+        on: view
+      ).report
+    }
     setting.goal.flags = member.flags
+    setting.goal.member = member.record
     setting.goal.deploymentOptions = member.deployment?.options ?? []
-    (setting.unreadPaths, setting.histories) = (result.unreadPaths, result.histories)
-    (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
-    (setting.isFirstMissing, setting.copies) = (result.isFirstMissing, member.copies)
-    setting.isDeployed = member.deployment != nil
-    (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
+    setting.supervision = try supervision(of: member, result.reports.first)
+    setting.hosts = try otherHosts(result.reports)
+    setting.hostOptions = hostOptions(for: member.paths)
+    setting.areOthersLost = areOthersLost
+    setting.gaps = result.gaps
+    setting.copies = member.copies
+    setting.histories = result.histories
+    setting.unpacking = unpacking
     setting.setAsidePaths = fileSystem.setAsidePaths
+    setting.progress = progress
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
-    // A single backup is not compared, so the advice goes with the directory that cannot be read.
-    if comparison == nil, let advice = recovery.adviceToRestore, !result.failures.isEmpty {
-      result.failures[result.failures.count - 1] += ". " + advice
-    }
-    result.complete(
-      try supervision(of: member, result.reports.first),
-      hosts: try otherHosts(result.reports),
-      unpacking: unpacking
-    )
+    result.plan = recovery.plan
     return result
+  }
+
+  /// Notes a local data directory without a database, if a server still has the deleted one open.
+  private func lookForDeletedDatabase(of path: String, _ gaps: inout PathGaps) throws {
+    guard RemotePath(path) == nil, !fileSystem.isUnpacked(path) else { return }
+    let root = path.trimmingSlashes
+    guard try fileSystem.exists(root.parentDirectory) else { return }
+    let real =
+      try fileSystem.exists(root)
+      ? fileSystem.realPath(root)
+      : fileSystem.realPath(root.parentDirectory) + "/" + (root.split(separator: "/").last ?? "")
+    if let file = DeletedFile.openPath(of: real + "/member/snap/db") {
+      gaps.deleted.append((path, file))
+    }
   }
 
   /// Checks a member against a backup; does nothing if the paths belong to several members.
@@ -116,19 +138,31 @@ extension Assay {
           result.namedPaths[report.path] = path
           result.notes.append("\(path): checked \(report.path) in it")
         }
+        if report.kind == .dataDir, report.parts?.backend == nil {
+          try lookForDeletedDatabase(of: path, &result.gaps)
+        }
         found.append((path, report))
       } catch let error as FileError {
         // A missing directory cannot hold later writes, so the plan need not wait for it.
         if case .notFound = error {
-          if place == 0 { result.isFirstMissing = !path.sharesExtension(with: paths.dropFirst()) }
+          if place == 0, paths.count > 1, !path.sharesExtension(with: paths.dropFirst()) {
+            result.gaps.missing.append(path)
+            result.gaps.empty.append(path)
+          }
+          try lookForDeletedDatabase(of: path, &result.gaps)
         } else {
-          result.unreadPaths.append(path)
+          result.gaps.unread.append(path)
         }
         result.failures.append(error.message)
       } catch let error as NotEtcd {
         let isEmpty = try isEmptyDirectory(path)
-        if isEmpty, paths.count > 1 { result.emptyPaths.append(path) }
-        let note = paths.count > 1 ? " (the report holds without it)" : member.adviceIfEmpty
+        if error.isSetAside { result.gaps.setAside.append(path) }
+        if isEmpty || error.isSetAside, paths.count > 1 { result.gaps.empty.append(path) }
+        try lookForDeletedDatabase(of: path, &result.gaps)
+        let note =
+          paths.count > 1
+          ? " (the report holds without it; the plan takes its files for lost)"
+          : member.adviceIfEmpty
         result.failures.append(error.message + (isEmpty ? note : ""))
       }
     }

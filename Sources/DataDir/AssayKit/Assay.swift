@@ -96,7 +96,11 @@ public struct Assay: Sendable {
         takesCopy: false
       )
       if let first = member.paths.first { try prepare(first, member.walDirectory) }
-      var result = try verification(member, replays: options.replays)
+      var result = try verification(
+        member,
+        replays: options.replays,
+        areOthersLost: options.areOthersLost
+      )
       try choice.complete(&result)
       return result.redacted(options.redacts ? .on : .off)
     }
@@ -166,12 +170,20 @@ public struct Assay: Sendable {
   }
 
   func supervision(of member: DeployedPaths, _ own: TargetReport?) throws -> Supervision {
-    guard let deployment = member.deployment, let parts = own?.parts else { return Supervision() }
-    let others = parts.members.filter { $0.id != parts.owner?.id && $0.name != deployment["name"] }
+    guard let deployment = member.deployment else { return Supervision() }
+    // The first report is of another member if this one's directory is empty.
+    let isOwn =
+      own?.kind == .dataDir
+      && own.map { member.paths[0].hasPrefix($0.path) || $0.path.hasPrefix(member.paths[0]) }
+        == true
+    let parts = own?.parts
+    let others = (parts?.members ?? []).filter {
+      (!isOwn || $0.id != parts?.owner?.id) && $0.name != deployment["name"]
+    }
     let peerURLs = others.compactMap(\.peerURLs?.first)
     return try Supervision(
       deployment,
-      root: member.isOwnFirst ? parts.layout.rootPath : nil,
+      root: !member.isOwnFirst ? nil : isOwn ? parts?.layout.rootPath : member.paths[0],
       otherPeerURLs: peerURLs.isEmpty ? deployment.otherPeerURLs : peerURLs,
       on: fileSystem
     )

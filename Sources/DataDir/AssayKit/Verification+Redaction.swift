@@ -12,6 +12,9 @@ extension Verification {
       copy.reports[place].revise { $0 = redaction.finding($0) }
       copy.reports[place].impact?.example = nil
     }
+    if redaction == .on {
+      copy.plan.options.removeAll { $0.steps.contains(where: \.namesKey) }
+    }
     copy.comparison = comparison.map(redaction.comparison)
     return copy
   }

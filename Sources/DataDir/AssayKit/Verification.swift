@@ -53,15 +53,22 @@ public struct Verification: Sendable {
   public internal(set) var exceededLimits: [ExceededLimit]?
   /// The folders that were named, by the only directory or backup in each.
   var namedPaths: [String: String] = [:]
-  /// The named directories that are empty.
-  var emptyPaths: [String] = []
-  /// Whether the first path does not exist, and may be meant as a data directory.
-  var isFirstMissing = false
-  /// The named paths that may exist, but could not be read.
-  var unreadPaths: [String] = []
+  /// The named paths on which there is no report.
+  var gaps = PathGaps()
+  /// What to do about all paths.
+  package var plan = RecoveryPlan(.keep, "")
 
   /// Gathers reports that are not compared.
   init(_ reports: [TargetReport]) { self.reports = reports }
+
+  /// Gives the check of one part its first line, and steps that lead to a check of all parts.
+  package init(ofPart report: TargetReport) throws {
+    var setting = Recovery.Setting()
+    setting.isPartial = true
+    let recovery = try Recovery(of: [report], setting)
+    self.init(recovery.reports)
+    plan = recovery.plan
+  }
 
   /// Creates the result of a verification that could not begin.
   package init(failure: String) { (reports, failures) = ([], [failure]) }
@@ -73,6 +80,22 @@ public struct Verification: Sendable {
   public var issues: [Issue] {
     reports.flatMap { report in report.findings.map { Issue($0, path: report.path) } }
       + (comparison?.findings ?? []).map { Issue($0, path: nil) }
+  }
+
+  /// What the worst finding of all paths means; nil if nothing needs to be done.
+  public var headline: String? {
+    if let split = comparison.flatMap({ SplitCluster.verdict($0, histories) }) { return split }
+    let hit = reports.filter { $0.impact != nil }
+      .ordered { $0.verdict == .errors && $1.verdict != .errors }
+    guard let worst = hit.first, let impact = worst.impact else {
+      return comparison?.findings.first { $0.severity == .error }?.problem.title
+    }
+    guard reports.count > 1 else { return impact.text }
+    let isLossy = plan.steps.contains { $0.losses.contains(where: \.isCertain) }
+    let others = hit.dropFirst().map { shown($0.path) }
+    return "\(shown(worst.path)): \(impact.text)"
+      + (impact.outlook == .mended && isLossy ? " of this member, but the plan for all does" : "")
+      + (others.isEmpty ? "" : "; see also \(listed(others))")
   }
 
   /// The report as `assay verify` prints it.
@@ -122,17 +145,26 @@ extension Verification {
     each layout: (TargetReport, ReportForm) -> [String] = { $0.lines($1) }
   ) -> [String] {
     var form = form
-    form.laterSteps = comparison?.plan?.steps ?? []
+    form.laterSteps = plan.options.isEmpty ? [] : plan.steps
+    let options = plan.lines(form) + (plan.options.isEmpty ? [] : [""])
+    // The only report keeps its last line, unless the plan is about more than its findings.
+    let isOfOne =
+      reports.count == 1 && !(plan.options.isEmpty && plan.summary.isEmpty)
+      && reports[0].findings.contains { !$0.steps.isEmpty && $0.steps == plan.steps }
+    if isOfOne {
+      form.planLines = options + (plan.summary.isEmpty ? [] : [plan.summary])
+      form.hasChoice = plan.options.count > 1
+    }
     var parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
       // Otherwise the last line would be the verdict on the last path alone.
       if comparison == nil, reports.last?.impact == nil { parts.append(parts[0]) }
     }
-    return Array(
-      (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]
-      )
-    )
+    let all = (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(
+      separator: [""])
+    let summary = plan.summary.isEmpty ? [] : [form.paint(plan.summary, worstSeverity)]
+    return isOfOne ? Array(all) : Array((all + options + summary).drop(while: \.isEmpty))
   }
 
   /// Writes the JSON form.
@@ -153,6 +185,8 @@ extension Verification {
       writer.key("comparison")
       comparison.write(to: &writer)
     }
+    writer.key("plan")
+    plan.write(to: &writer)
     if !failures.isEmpty { writer.strings("failures", failures) }
     if let exceeded = exceededLimits {
       writer.objects("exceeded", exceeded) { $1.writeFields(to: &$0) }

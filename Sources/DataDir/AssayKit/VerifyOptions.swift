@@ -10,6 +10,8 @@ public struct VerifyOptions: Sendable {
   public var replays = true
   /// Whether hashes take the place of keys and values.
   public var redacts = false
+  /// Whether the members that are not named are lost for good, so that the plan does without them.
+  public var areOthersLost = false
   /// Whether each path is a folder of backups, and stands for its newest one.
   public var takesNewest = false
   /// Limits on backup age, key count, alarms and quota use.

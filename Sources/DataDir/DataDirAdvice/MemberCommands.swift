@@ -1,4 +1,5 @@
 package import ByteCoding
+internal import DataDirCheck
 package import DataDirReading
 package import Findings
 package import SchemaFormat
@@ -31,21 +32,30 @@ package struct MemberCommands: Sendable {
   /// A thousand bumps; a higher revision is taken to be corrupt.
   package static let plausibleRevisionBound = 1_000 * revisionBump
 
-  /// Starts the member with an empty directory in a cluster that exists.
+  /// Starts the member with an empty directory in a cluster that exists, once that is allowed.
   ///
-  /// - Parameters:
-  ///   - purpose: What the start is for.
-  ///   - isSetAside: Whether its old files were set aside, so that the start must be allowed first.
-  ///   - log: Its `--wal-dir` with the path; empty if it has none.
-  /// - Returns: The steps.
-  package func join(_ purpose: Purpose, isSetAside: Bool, log: [String]) -> [RecoveryStep] {
+  /// `log` is its `--wal-dir` with the path; empty if it has none.
+  package func join(log: [String]) -> [RecoveryStep] {
     let options =
       log + ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster]
-    var step = RecoveryStep(start(options: options, clientURLs: member.clientURLs), purpose)
+    var step = RecoveryStep(
+      start(options: options, clientURLs: member.clientURLs),
+      .startNewMember(name: name)
+    )
     if member.clientURLs.isEmpty { step.hints = [.addClientURLs] }
     step.flags = ["initial-cluster-state": "existing", "initial-cluster": initialCluster]
-    return (isSetAside ? [.allowStart(in: directory, .allowJoining)] : []) + [step.on(directory)]
+    return [.allowStart(in: directory, .allowJoining), step.on(directory)]
   }
+
+  /// Starts the member with its files, which know the cluster.
+  package func restart(log: [String]) -> RecoveryStep {
+    RecoveryStep(start(options: log, clientURLs: member.clientURLs), .startMember(name: name)).on(
+      directory
+    )
+  }
+
+  /// Its name, or its id if it has none.
+  private var name: String { member.shownName }
 
   /// Starts the member with a restored directory, which knows the cluster.
   ///
@@ -56,7 +66,7 @@ package struct MemberCommands: Sendable {
 
   private func start(options: [String], clientURLs clients: [String]) -> ShellCommand {
     let peers = member.peerURLs ?? []
-    var words = ["etcd", "--name", member.name, "--data-dir", directory]
+    var words = ["etcd", "--name", name, "--data-dir", directory]
     words += options
     words += [
       "--initial-advertise-peer-urls", peers.joined(separator: ","),
@@ -71,7 +81,8 @@ package struct MemberCommands: Sendable {
     return ShellCommand(words)
   }
 
-  private static func clientURL(besides peerURL: String) -> String? {
+  /// Returns the URL with the port before that of a peer URL, as etcd's defaults have it.
+  package static func clientURL(besides peerURL: String) -> String? {
     guard let colon = peerURL.lastIndex(of: ":"),
       let port = UInt16(peerURL[peerURL.index(after: colon)...]), port > 1
     else { return nil }
@@ -82,25 +93,22 @@ package struct MemberCommands: Sendable {
   ///
   /// - Parameters:
   ///   - database: Path of the database.
-  ///   - old: The data directory whose files it replaces; nil if there is none.
   ///   - token: Token of the new cluster; nil for etcd's own.
   ///   - revision: The highest revision that clients may have seen.
   /// - Returns: The command.
   package func restore(
     _ database: String,
-    replacing old: DataDirLayout?,
     token: String? = nil,
     above revision: Int64 = 0
   ) -> ShellCommand {
     ShellCommand.restore(database, to: directory, above: revision)
-      .adding(old.map { ["--in-place"] + $0.logOption } ?? [])
-      .adding(["--name", member.name, "--initial-cluster", initialCluster])
+      .adding(["--name", name, "--initial-cluster", initialCluster])
       .adding(token.map { ["--initial-cluster-token", $0] } ?? [])
   }
 
   /// `m1=http://…:2380,m2=…`: each peer URL with its member's name.
   private var initialCluster: String {
-    cluster.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
+    cluster.flatMap { member in (member.peerURLs ?? []).map { "\(member.shownName)=\($0)" } }
       .joined(separator: ",")
   }
 

@@ -52,7 +52,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       throw NotEtcd(
         message:
           "\(path): is a directory, as after `assay member set-aside`, so etcd does not start. "
-          + "Once it has the flags of a member that joins: \(ShellCommand(["rmdir", path]).text)"
+          + "Once it has the flags of a member that joins: \(ShellCommand(["rmdir", path]).text)",
+        isSetAside: true
       )
     }
     return try checkFiles(of: layout) { () throws in try read(layout, follower) }

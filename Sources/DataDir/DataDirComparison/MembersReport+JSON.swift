@@ -35,7 +35,7 @@ extension MembersReport {
       writer.key("recovery")
       writer.beginObject()
       writer.field("summary", plan.summary)
-      writer.objects("fates", Array(zip(members, plan.fates))) { writer, pair in
+      writer.objects("fates", Array(zip(members, fates))) { writer, pair in
         writer.field("path", pair.0.path)
         writer.field("fate", pair.1.rawValue)
       }

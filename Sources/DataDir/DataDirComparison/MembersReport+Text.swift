@@ -5,7 +5,7 @@ internal import SchemaFormat
 
 /// The text form of a comparison, which follows the reports of the directories.
 extension MembersReport {
-  /// The lines of the report; the last one says what to do.
+  /// The lines of the report, which the plan follows; without one, the last line is the verdict.
   ///
   /// - Returns: Lines without line ends.
   package func lines(_ form: ReportForm) -> [String] {
@@ -41,18 +41,13 @@ extension MembersReport {
     for finding in findings { lines += finding.lines(form) }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
     let worst = findings.map(\.severity).max()
-    guard let plan else {
-      let isLevel = Set(members.compactMap(\.revision)).count <= 1
-      let agreement =
-        isLevel
-        ? "no difference"
-        : "no conflict, but they end at different revisions; `assay diff` lists the changes"
-      return lines + [form.paint(findings.isEmpty ? agreement : "they differ", worst)]
-    }
-    if !plan.steps.isEmpty { lines.append("") }
-    lines += plan.steps.lines(form)
-    let commands = plan.steps.isEmpty ? "" : " Run the commands above in their order."
-    return lines + [form.paint(plan.summary + commands, worst)]
+    guard plan == nil else { return lines }
+    let isLevel = Set(members.compactMap(\.revision)).count <= 1
+    let agreement =
+      isLevel
+      ? "no difference"
+      : "no conflict, but they end at different revisions; `assay diff` lists the changes"
+    return lines + [form.paint(findings.isEmpty ? agreement : "they differ", worst)]
   }
 
   private func label(_ text: String) -> String { ReportForm.padded(text, 9) }

@@ -133,6 +133,8 @@ package struct MembersReport: Sendable {
   package var staleQuorum: [Int] = []
   /// The plan that a recovery has made of all this; nil if the directories belong to no cluster.
   package var plan: RecoveryPlan?
+  /// What that plan makes of each directory.
+  package var fates: [RecoveryPlan.Fate] = []
 
   /// Creates an empty report.
   package init() {}
@@ -153,39 +155,5 @@ package struct MembersReport: Sendable {
   /// Adds something that could not be proven, unless the report has it already.
   mutating func addUnproven(_ text: String) {
     if !unproven.contains(text) { unproven.append(text) }
-  }
-}
-
-/// What a recovery does with several directories, as reports show it.
-package struct RecoveryPlan: Equatable, Sendable {
-  /// What becomes of a directory.
-  package enum Fate: String, Sendable {
-    /// No step changes it.
-    case kept
-    /// Its files are repaired.
-    case repaired
-    /// Its files are set aside, and the member gets its data from elsewhere.
-    case replaced
-    /// The operator decides.
-    case undecided
-  }
-
-  /// The result, as a sentence.
-  package var summary: String
-  /// The commands, in the order to run them; none if members only have to be started.
-  package var steps: [RecoveryStep]
-  /// What becomes of each directory, in the order of the command line.
-  package var fates: [Fate] = []
-  /// Whether the plan starts the members; if false, the operator must decide something first.
-  package let allowsStart: Bool
-
-  /// Creates a plan that ends with a start.
-  package init(summary: String, steps: [RecoveryStep]) {
-    (self.summary, self.steps, allowsStart) = (summary, steps, true)
-  }
-
-  /// Creates a plan that has no steps and tells the operator not to start the members yet.
-  package init(summary: String) {
-    (self.summary, steps, allowsStart) = (summary, [], false)
   }
 }

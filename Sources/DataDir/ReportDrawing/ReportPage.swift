@@ -3,7 +3,7 @@ package import DataDirCheck
 package import DataDirComparison
 package import DataDirReading
 package import Environment
-internal import Findings
+package import Findings
 package import Histories
 
 /// The result of a verification as one HTML page that needs no other file and no network.
@@ -15,6 +15,7 @@ package struct ReportPage {
   private let histories: HistoryTree?
   private let failures: [String]
   private let headline: String?
+  private let plan: RecoveryPlan?
   /// Where and when the paths were verified, in words; nil to leave that out.
   package var occasion: String?
 
@@ -23,17 +24,20 @@ package struct ReportPage {
   /// - Parameters:
   ///   - reports: One for each path that could be read.
   ///   - comparison: Their comparison as members.
+  ///   - plan: What to do about them.
   ///   - histories: How they are related.
   ///   - failures: Why the other paths could not be read.
   ///   - headline: What the worst finding means; nil to name that finding.
   package init(
     _ reports: [TargetReport],
     comparison: MembersReport?,
+    plan: RecoveryPlan? = nil,
     histories: HistoryTree? = nil,
     failures: [String] = [],
     headline: String? = nil
   ) {
     self.headline = headline
+    self.plan = plan
     self.reports = reports
     self.comparison = comparison
     self.histories = histories
@@ -97,7 +101,8 @@ package struct ReportPage {
   /// The steps at the top of the page, which no finding repeats.
   private var firstSteps: [RecoveryStep] {
     let groups = reports.flatMap(\.groups).ordered { $0.first.severity > $1.first.severity }
-    return comparison?.plan?.steps ?? groups.first { !$0.steps.isEmpty }?.steps ?? []
+    if let plan, !plan.options.isEmpty { return plan.steps }
+    return groups.first { !$0.steps.isEmpty }?.steps ?? []
   }
 
   private func verdict(of paths: String) -> Markup {
@@ -121,17 +126,14 @@ package struct ReportPage {
       html.add("<p>Not everything could be proven; see “unproven” below.</p>")
     }
     html.add("<h3>Next step</h3>")
-    if let plan = comparison?.plan {
-      html.add("<p>\(plan.summary)</p>\(Self.markup(plan.steps))")
+    if let plan, !plan.summary.isEmpty || !plan.options.isEmpty {
+      html.add(plan.markup)
     } else if !firstSteps.isEmpty {
       html.add(Self.markup(firstSteps))
     } else if let worst, worst.severity > .notice {
       html.add("<p>Repair: \(worst.repairText).</p><pre>assay explain \(worst.problem.id)</pre>")
     } else {
       html.add(failures.isEmpty ? "<p>Nothing needs to be done.</p>" : "<p>Check these paths.</p>")
-    }
-    if let steps = reports.first?.wayOut, !steps.isEmpty {
-      html.add("<p>Only if the other members are lost for good:</p>\(Self.markup(steps))")
     }
     html.add("</header>\n")
     return html

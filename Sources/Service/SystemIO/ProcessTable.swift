@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import Environment
 internal import Glibc
 
@@ -33,6 +34,24 @@ enum ProcessTable {
   static func otherWriters(of file: FileDetails) -> [LockHolder] {
     processes().filter { $0 != getpid() && hasOpen(file, $0, forWriting: true) }
       .map { LockHolder(processID: $0, command: command($0), mode: .exclusive) }
+  }
+
+  /// Returns the first link in `/proc` to an open file whose target reads as a text.
+  static func link(readingAs target: String) -> String? {
+    let wanted = target.systemBytes
+    var buffer = [CChar](repeating: 0, count: wanted.count + 1)
+    for process in processes() {
+      let folder = "\(root)/\(process)/fd"
+      for name in names(in: folder) {
+        let count = unsafe readlink("\(folder)/\(name)", &buffer, buffer.count)
+        if count == wanted.count,
+          buffer.prefix(count).map({ UInt8(truncatingIfNeeded: $0) }) == wanted
+        {
+          return "\(folder)/\(name)"
+        }
+      }
+    }
+    return nil
   }
 
   /// Returns the ids of the running processes, ascending.
@@ -95,5 +114,15 @@ enum ProcessTable {
   /// Returns the minor device number of glibc's `dev_t`.
   private static func minor(_ device: UInt64) -> UInt32 {
     UInt32(truncatingIfNeeded: device & 0xFF | device >> 12 & ~0xFF)
+  }
+}
+
+/// A file that was deleted while a process has it open.
+package enum DeletedFile {
+  /// Returns the path in `/proc` by which it can still be read; nil if no visible process has it.
+  ///
+  /// > Source: proc_pid_fd(5): the link has the old path, followed by ` (deleted)`.
+  package static func openPath(of realPath: String) -> String? {
+    ProcessTable.link(readingAs: realPath + " (deleted)")
   }
 }

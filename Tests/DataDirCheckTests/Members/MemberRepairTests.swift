@@ -44,7 +44,7 @@ struct MemberRepairTests {
 
   /// Does what the commands of a plan do to the files; they must be `assay repair`.
   private func carryOut(_ plan: RecoveryPlan, on files: inout [String: [UInt8]]) throws {
-    for step in plan.steps {
+    for step in plan.steps where !step.purpose.stopsServer {
       let words = step.command.text.split(separator: " ").map(String.init)
       try #require(words.starts(with: ["assay", "repair"]) && words.last == "--in-place")
       let disk = InMemoryFileSystem(files)
@@ -122,9 +122,10 @@ struct MemberRepairTests {
     let report = try compared(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"])
     let lost = "entries \(last + 1) to 12"
     let plan = try #require(report.plan)
-    #expect(plan.summary.hasPrefix("Start m3 alone, which lacks \(lost);"))
+    #expect(plan.summary.contains("Let m3 go on alone") && plan.options[0].grade != .whole)
     let asides = plan.steps.filter(\.purpose.setsAside)
-    #expect(asides.map(\.lossText) == Array(repeating: "\(lost) of the WAL", count: 2))
-    #expect(plan.fates == [.replaced, .replaced, .kept])
+    #expect(Set(asides.compactMap(\.directory)) == ["m1", "m2"])
+    #expect(asides.first?.lossText?.contains("\(lost) of the WAL") == true, "\(asides)")
+    #expect(report.fates == [.replaced, .replaced, .repaired])
   }
 }

@@ -66,7 +66,7 @@ struct MixedHistoryTests {
   @Test func `a member of another cluster is not replaced while it has keys of its own`() throws {
     var directories = MembersRecipe.healthy
     directories[2].image.metadata = MemberMetadata(nodeID: 0x3c, clusterID: 0xc2)
-    #expect(try compared(directories).plan?.fates == [.kept, .kept, .replaced])
+    #expect(try compared(directories).fates == [.kept, .kept, .replaced])
     directories[2].image.replacePut(at: 12, value: "another")
     try checkUndecided(directories, keys: ["key-8"])
   }
@@ -79,7 +79,8 @@ struct MixedHistoryTests {
     let files = MembersRecipe.files(of: directories).filter { !$0.key.hasPrefix("m1/member/snap") }
     let report = try compared(files, ["m1", "m2", "m3"])
     #expect(report.bestMember != "m1")
-    #expect(report.plan?.steps.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil } == true)
+    let asides = report.plan?.steps.filter { $0.command.allWords.contains("set-aside") }
+    #expect(asides?.isEmpty == false && asides?.allSatisfy { $0.lossText != nil } == true)
   }
 
   @Test func `a member with rows that no entry has made is not set aside without a loss`() throws {

@@ -18,16 +18,21 @@ extension Command {
 
   private static let memberWait = Command(
     "wait",
-    "waits until no server has a data directory open",
+    "waits until a server has ended, or until members serve",
     discussion: """
       It does not stop etcd, and cannot tell whether something will start it again. Exits with 4
       if a server still has the database open when the time is up.
 
       With --running, it waits for the opposite: a server that keeps the database open for two
       seconds. That server need not have a quorum.
+
+      With --endpoints instead of DIR, it waits until each of these members serves with a quorum.
+      Then it compares the hashes of their keys, also with the other voters that answer, and exits
+      with 4 if they differ.
       """,
-    arguments: [directory],
-    options: [timeout, running],
+    arguments: [Argument("DIR", "data directory of a member", count: .optional)],
+    options: [timeout, running, ServingMembers.endpoints]
+      + Option.connection.filter { $0.name != timeout.name },
     examples: [Example("member wait demo.etcd", "before the files are changed")],
     run: wait
   )
@@ -86,9 +91,21 @@ private let assignments = Argument("NAME=VALUE", "a flag without its dashes", co
 private let inPlace = Option.flag("in-place", "write the change")
 
 private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let layout = try DataDirLayout(arguments.one(directory), on: userFiles)
   let seconds = try arguments.integer(timeout) ?? 120
   let host = ThisHost(arguments, output)
+  let (path, urls) = (arguments.all(directory).first, arguments.text(ServingMembers.endpoints))
+  if let urls, path == nil, !arguments.has(running) {
+    return try ServingMembers(urls, on: host).wait(seconds: seconds)
+  }
+  guard let path, urls == nil else { throw UsageError("name either DIR or --endpoints") }
+  // No server has the files of a directory that is empty.
+  if !arguments.has(running), try userFiles.exists(path), try !userFiles.exists(path + "/member"),
+    try userFiles.list(path).allSatisfy({ $0.name == "lost+found" })
+  {
+    output.line("\(shown(path)) is empty, so no server has it open")
+    return .clean
+  }
+  let layout = try DataDirLayout(path, on: userFiles)
   if arguments.has(running) {
     guard try layout.waitUntilRunning(seconds: seconds, on: host) else {
       output.remark(

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import Findings
 internal import Monitoring
 internal import SystemIO
 internal import Unpacking
@@ -66,7 +67,7 @@ struct NightlyRun {
       if status == .clean { return status }
     }
     if status == .clean, arguments.has(.quiet) { return status }
-    if arguments.writeOut == .json || !result.targets.isEmpty {
+    if arguments.writeOut == .json || !result.targets.isEmpty || !result.plan.options.isEmpty {
       _ = output.show(result, arguments, isBrief: !arguments.has(.verbose))
     }
     for limit in exceeded where arguments.writeOut != .json {

@@ -9,7 +9,7 @@ internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
-/// One verified path, with the steps of a ``Recovery`` that no repair takes.
+/// One verified path, with the steps for findings that need neither a repair nor a plan.
 struct MemberSite {
   /// The report on it.
   let report: TargetReport
@@ -39,14 +39,17 @@ struct MemberSite {
     isSucceeded = comparison.successor(of: parts) != nil
   }
 
+  /// The path as it was named.
+  var path: String { report.path }
+  var kind: TargetKind { report.kind }
+  /// Whether a finding asks for a change of its files that only a plan can give.
+  var needsRepair: Bool { report.findings.contains(where: \.asksForRecovery) }
   /// Path of the data directory; nil if only a part of one was checked.
   var root: String? { parts.layout.rootPath }
   /// The product that runs the member; nil for none.
   var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
   /// Whether it needs other members for a quorum.
   var needsOthers: Bool { parts.needsOthers }
-  /// Whether its database is ahead of its WAL, so that a repair would keep the database.
-  var isDatabaseAhead: Bool { report.findings.contains { $0.has(.logEndsEarly) } }
 
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
@@ -117,17 +120,6 @@ extension MemberSite {
     return count > 1 && count - emptyCount <= count / 2
   }
 
-  /// Returns the steps that replace the member; nil if the other members with data have no quorum.
-  func replacement(emptyCount: Int) -> [RecoveryStep]? {
-    let voters = members.filter { !$0.isLearner }
-    guard let owner, let goOnAlone,
-      voters.count(where: { $0.id != owner.id }) - emptyCount > voters.count / 2
-    else { return nil }
-    var steps = newMember(owner).replacing(controlOfOthers)
-    steps[0].hints.append(.ifAlone(goOnAlone))
-    return steps
-  }
-
   /// Plans to make the member the only one of its cluster; nil without a data directory.
   var goOnAlone: ShellCommand? {
     root.map { RepairGoal { $0.goesOnAlone = true }.command(for: [$0], in: parts.layout) }
@@ -154,7 +146,13 @@ extension MemberSite {
     // `member replace` removes a later member that has the same peer URL.
     let others = members.filter { $0.id != own.id && $0.peerURLs != own.peerURLs }
     let cluster = (others + [own]).ordered { $0.id < $1.id }
-    return NewMember(member: own, cluster: cluster, old: parts.layout, losses: lossOfUnloggedRows)
+    return NewMember(
+      member: own,
+      cluster: cluster,
+      directory: directory,
+      log: parts.layout.logOption,
+      losses: lossOfUnloggedRows
+    )
   }
 
   private var controlOfOthers: Control {

@@ -16,14 +16,15 @@ struct OtherHosts {
   /// `root` is the data directory of the report that has the step; nil for a plan of a cluster.
   func fitted(_ step: RecoveryStep, of root: String?) -> RecoveryStep {
     var sent = step
-    if case .restoreMember = step.purpose, step.directory == nil {
-      // The host of this member is unknown, so the step writes its data directory on the local
-      // host.
+    if step.purpose == .verifyAll, root == nil { return step }
+    if case .restoreMember = step.purpose, step.directory.flatMap(RemotePath.init) == nil {
+      // The directory is on this host, wherever the backup is.
       sent.command = reaching(step.command)
     } else {
       sent.command = fitted(
         step.command,
-        in: step.directory ?? (step.command.needsHost ? root : nil)
+        in: step.directory
+          ?? (step.command.needsHost || step.purpose == .waitUntilServing ? root : nil)
       )
     }
     sent.hints = step.hints.map { hint in

@@ -28,6 +28,9 @@ struct Supervision {
   /// Whether it is known where the server keeps its log.
   var knowsLog: Bool { deployment?.supervisor != nil || deployment?["wal-dir"] != nil }
 
+  /// Whether a command stops and starts the member.
+  var hasSupervisor: Bool { deployment?.supervisor != nil }
+
   private static let endOfForce: FlagChange = ("force-new-cluster", "")
 
   /// Knows no deployment.
@@ -70,19 +73,33 @@ struct Supervision {
     var changed = steps.filter(\.purpose.changesMember).compactMap(\.directory)
       .reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     // A restore raises the revision, so that clients notice by themselves.
-    let goesBack = steps.contains { $0.isRepair && !$0.losses.allSatisfy(\.isOfTornTail) }
-    if goesBack, apiServer == nil { steps[steps.count - 1].hints.append(.restartClients) }
+    let goesBack = steps.lastIndex { $0.isRepair && !$0.losses.allSatisfy(\.isOfTornTail) }
+    if let goesBack, apiServer == nil, !steps[goesBack].command.allWords.contains("--consistent") {
+      steps[goesBack].hints.append(.restartClients)
+    }
     changed.removeAll { shortenReplacement(of: $0, in: &steps) }
-    for directory in changed { addStart(of: directory, to: &steps) }
-    let stops = changed.flatMap(stop)
-    guard let manifest = apiServer, goesBack || isAPIServerStopped && !changed.isEmpty else {
+    let started = steps.filter(\.purpose.restartsByHand).compactMap(\.directory)
+    for directory in changed + started.filter({ !changed.contains($0) }) {
+      addStart(of: directory, to: &steps)
+    }
+    let made = steps.filter { $0.purpose == .makeDirectory }.map(\.directory)
+    let stops = changed.flatMap { directory in
+      // No server has the files of a directory that does not exist.
+      self.stop(directory).dropLast(made.contains(directory) ? 1 : 0).map { $0.on(directory) }
+    }
+    guard let manifest = apiServer, goesBack != nil || isAPIServerStopped && !changed.isEmpty else {
       return stops + steps
     }
     let (stopped, name) = (Supervisor.stoppedPath(of: manifest), "the API server")
     let stop = RecoveryStep(["mv", manifest, stopped], .stopPod(name: name))
+    // It must come back also if the last check fails.
+    let end = steps.last?.purpose == .waitUntilServing ? steps.count - 1 : steps.count
+    steps.insert(RecoveryStep(["mv", stopped, manifest], .startPod(name: name)), at: end)
     return (isAPIServerStopped ? [] : [stop]) + stops + steps
-      + [RecoveryStep(["mv", stopped, manifest], .startPod(name: name))]
   }
+
+  /// Returns the client URLs of the member in a directory; empty if no deployment shows them.
+  func clientURLs(of directory: String) -> [String] { deployment(of: directory)?.clientURLs ?? [] }
 
   /// Returns the deployment if it runs a directory.
   private func deployment(of directory: String) -> Deployment? {
@@ -91,8 +108,9 @@ struct Supervision {
 
   /// Leaves to `assay member replace` all that it can do; returns whether it stops and starts, too.
   private func shortenReplacement(of directory: String, in steps: inout [RecoveryStep]) -> Bool {
-    let places = steps.indices.filter { steps[$0].directory == directory }
-    guard let first = places.first, steps[first].purpose.replacesMember else { return false }
+    let all = steps.indices.filter { steps[$0].directory == directory }
+    let places = all.drop { !steps[$0].purpose.replacesMember }
+    guard let first = places.first else { return false }
     let own = deployment(of: directory)
     let isOfProduct = own?.product != nil || RancherProduct(owning: directory) != nil
     guard isOfProduct || own != nil && refusalOfFlags == nil else { return false }
@@ -112,7 +130,7 @@ struct Supervision {
       steps[place].purpose = .allowStartWithNewFlags
     }
     for place in places.dropFirst(keptCount).reversed() { steps.remove(at: place) }
-    return isWhole
+    return isWhole && first == all.first
   }
 
   private func stop(_ directory: String) -> [RecoveryStep] {
@@ -129,9 +147,11 @@ struct Supervision {
 
   /// Adds the start of a member after its last change, or makes its supervisor do the start.
   private func addStart(of directory: String, to steps: inout [RecoveryStep]) {
-    let found = steps.lastIndex { $0.directory == directory && $0.purpose != .waitUntilRunning }
-    guard var last = found else { return }
+    guard var last = steps.lastIndex(where: { $0.directory == directory }) else { return }
     let own = deployment(of: directory)
+    if steps[last].purpose.restartsByHand { return restart(at: last, by: own, in: &steps) }
+    // With a supervisor, `member replace` has started it.
+    guard !steps[last].purpose.replacesMember || own?.supervisor == nil else { return }
     var reload: ShellCommand?
     if let cluster = steps[last].flags["initial-cluster"] {
       guard let own else { return }
@@ -150,17 +170,50 @@ struct Supervision {
       reload = own.supervisor?.reload
     }
     if let own, let start = own.supervisor?.start {
-      let command = reload?.followed(by: .and, start) ?? start
-      let step = RecoveryStep(command, own.isOfKubelet ? .startPod(name: "etcd") : .startService)
-      steps.insert(step, at: last + 1)
-    } else if !steps.contains(where: { $0.hints.contains(where: \.isAboutStart) }) {
-      steps[last].hints.insert(.thenStartAsBefore, at: 0)
+      steps.insert(
+        own.step(reload?.followed(by: .and, start) ?? start, on: directory),
+        at: last + 1
+      )
+    } else {
+      steps[last].hints.insert(.thenStart, at: 0)
     }
+  }
+
+  /// Lets the supervisor do a start that the plan does by hand.
+  private func restart(at place: Int, by own: Deployment?, in steps: inout [RecoveryStep]) {
+    let hand = steps[place]
+    guard let directory = hand.directory else { return }
+    var new = [hand]
+    if let product = own?.product ?? RancherProduct(owning: directory) {
+      let wait: ShellCommand = ["assay", "member", "wait", directory, "--running"]
+      new = [RecoveryStep(wait, .waitUntilRunning(product: product.title)).on(directory)]
+    }
+    if let own, own.forcesNewCluster, !canEndForce {
+      return steps[max(place - 1, 0)].hints.append(.endForceByHand)
+    }
+    let endsForce = own?.forcesNewCluster == true
+    if let own, let supervisor = own.supervisor {
+      let reload = endsForce ? supervisor.reload : nil
+      new = [
+        own.step(reload?.followed(by: .and, supervisor.start) ?? supervisor.start, on: directory)
+      ]
+    }
+    // The file is edited in a step of its own: `set -e` ignores a failure on the left side of `&&`.
+    if let own, endsForce {
+      new.insert(RecoveryStep(own.command(for: [Self.endOfForce]), .endForce), at: 0)
+    }
+    guard new != [hand] else { return }
+    steps.remove(at: place)
+    // Before the starts by hand, so that it stays in one block with the earlier steps.
+    let first = steps[..<place].lastIndex { !$0.purpose.startsByHand }.map { $0 + 1 } ?? 0
+    steps.insert(contentsOf: new, at: first)
   }
 
   /// Gives a client the certificates of the deployment, and endpoints where no file has them.
   private func withEndpoints(_ generic: RecoveryStep) -> RecoveryStep {
-    guard let deployment, generic.command.program == "etcdctl" || generic.purpose.replacesMember
+    guard let deployment,
+      generic.command.program == "etcdctl" || generic.purpose.replacesMember
+        || generic.purpose == .waitUntilServing
     else { return generic }
     var step = generic
     let urls = otherPeerURLs.compactMap(deployment.clientURL)
@@ -183,13 +236,14 @@ extension Deployment {
       .adding(changes.map { "\($0.name)=\($0.value)" } + ["--in-place"])
   }
 
+  /// Returns the step in which its supervisor starts the member.
+  fileprivate func step(_ command: ShellCommand, on directory: String) -> RecoveryStep {
+    RecoveryStep(command, isOfKubelet ? .startPod(name: "etcd") : .startService).on(directory)
+  }
+
   /// The `--deployment` and `--unit` options for this deployment.
   var options: [String] { ["--deployment", path] + unitOption }
 
   fileprivate var unitOption: [String] { unit.map { ["--unit", $0] } ?? [] }
   fileprivate var isOfKubelet: Bool { if case .kubelet = supervisor { true } else { false } }
-}
-
-extension RecoveryStep.Hint {
-  fileprivate var isAboutStart: Bool { if case .thenStart = self { true } else { false } }
 }

@@ -138,6 +138,7 @@ extension DirectoryState.Entry {
 
 extension ShellCommand {
   /// Takes a backup of a running server, and verifies it.
-  static let verifiedBackup = ShellCommand(["etcdctl", "snapshot", "save", "backup.db"])
-    .followed(by: .and, ["assay", "verify", "backup.db"])
+  static let verifiedBackup = ShellCommand(["test", "!", "-e", "live-copy.db"])
+    .followed(by: .and, ["etcdctl", "snapshot", "save", "live-copy.db"])
+    .followed(by: .and, ["assay", "verify", "live-copy.db"])
 }

@@ -36,7 +36,7 @@ extension TargetReport {
     if otherCount > 0 { body.append("and \(counted(otherCount, "more finding"))") }
     if !body.isEmpty { lines += [""] + body + [""] }
     lines += digests.flatMap { form.wrap($0.text, after: "", then: Self.margin) }
-    return lines + wayOutLines(form) + [coverage, lastLine(form)]
+    return lines + [coverage] + form.planLines + [lastLine(form)]
   }
 
   /// Whose files these are, and what they hold.

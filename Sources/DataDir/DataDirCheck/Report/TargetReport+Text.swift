@@ -27,21 +27,9 @@ extension TargetReport {
     }
     if !groups.isEmpty { lines.append("") }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
-    lines += wayOutLines(form)
     let read = "\(grouped(covered.readByteCount)) of \(grouped(covered.byteCount)) bytes"
     lines.append("\(label("read"))\(read); nothing was written")
-    lines.append(lastLine(form))
-    return lines
-  }
-
-  /// The steps for a lost quorum; empty if there are none.
-  func wayOutLines(_ form: ReportForm) -> [String] {
-    guard !wayOut.isEmpty else { return [] }
-    let text =
-      "it needs other members; verify them together, also as ssh://HOST/DIR. One that does not start "
-      + "may have later writes."
-    return form.wrap(text, after: label("quorum")) + [label("") + "only if they are lost for good:"]
-      + wayOut.lines(form)
+    return lines + form.planLines + [lastLine(form)]
   }
 
   /// Lines about the member, the cluster, and how a server would start.
@@ -102,7 +90,8 @@ extension TargetReport {
     let isRefused = worst == .error && groups.first?.first.refusal != nil
     let urgent = groups.filter { !isRefused || $0.first.severity == .error }
     if let steps = urgent.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
-      if steps == form.laterSteps { return verdict }
+      if form.planLines.isEmpty, steps.allSatisfy(form.laterSteps.contains) { return verdict }
+      if form.hasChoice { return "\(verdict); next: choose one of the options above" }
       // A step that only waits comes with the request to stop etcd, which is no command.
       guard case .waitUntilStopped(_, isStopped: false) = steps[0].purpose else {
         return "\(verdict); next: \(steps[0].command.text)"

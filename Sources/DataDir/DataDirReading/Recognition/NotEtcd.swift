@@ -5,9 +5,14 @@ package import Environment
 package struct NotEtcd: Error, Equatable, Sendable {
   /// Message in one line; it ends in a command if one helps.
   package var message: String
+  /// Whether it is a data directory whose files `assay member set-aside` has moved.
+  package var isSetAside = false
 
   /// Creates an error.
-  package init(message: String) { self.message = message }
+  package init(message: String, isSetAside: Bool = false) {
+    self.message = message
+    self.isSetAside = isSetAside
+  }
 }
 
 extension NotEtcd {

@@ -19,8 +19,9 @@ extension FindingGroup {
       if form.isBrief, first.severity == .notice, first.refusal == nil { return lines }
       return lines + form.wrap("repair: \(first.repairText)", after: Finding.margin)
     }
-    if steps == form.laterSteps {
-      return lines + form.wrap("repair: by the commands at the end", after: Finding.margin)
+    if steps.allSatisfy(form.laterSteps.contains) {
+      return form.isBrief
+        ? lines : lines + form.wrap("repair: by the plan below", after: Finding.margin)
     }
     if steps.allSatisfy(known.contains) {
       return lines + form.wrap("repair: the commands above also help here", after: Finding.margin)

@@ -15,8 +15,13 @@ package struct ReportForm {
   /// Colors text.
   package var paint: Paint
 
-  /// Steps that are printed after all reports, and not with their findings.
+  /// The steps of the plan, which findings do not repeat.
   package var laterSteps: [RecoveryStep] = []
+
+  /// The lines of the plan, if they stand before the last line of the only report.
+  package var planLines: [String] = []
+  /// Whether that plan has several options.
+  package var hasChoice = false
 
   /// Creates a form; plain text of 100 columns unless told otherwise.
   package init(

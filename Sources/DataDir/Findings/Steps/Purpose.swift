@@ -6,6 +6,8 @@ package enum Purpose: Equatable, Sendable {
   case repair(String, isInPlace: Bool)
   /// Leads to a command that can tell what helps, and changes nothing.
   case planRepair, verifyAll
+  /// Saves a database that only a running server still has.
+  case saveDeleted
 
   /// Lets the server's user use the files.
   case giveFiles(user: UInt32), allowOwner
@@ -40,10 +42,16 @@ package enum Purpose: Equatable, Sendable {
 
   /// Changes the members of a running cluster.
   case removeMember(name: String), replaceMember(name: String), addRemovedMember(name: String)
-  /// Starts a server.
-  case startNewMember(name: String), startEmptyMember(name: String), startCopy
-  /// Waits until the operator has started a server.
-  case waitUntilRunning
+  /// Goes on with an interrupted `member replace`.
+  case resumeReplacement
+  /// Makes the directory of a member that has none.
+  case makeDirectory
+  /// Starts a server by hand.
+  case startMember(name: String), startNewMember(name: String), startCopy
+  /// Waits until the operator has started a product that runs etcd.
+  case waitUntilRunning(product: String)
+  /// Waits until members serve, and compares them.
+  case waitUntilServing
   /// Frees space in a running cluster.
   case compact, defragmentCluster, disarm
 }
@@ -56,6 +64,12 @@ extension Purpose {
     case _: false
     }
   }
+
+  /// Whether it starts a member on its old files, without a supervisor.
+  package var restartsByHand: Bool { if case .startMember = self { true } else { false } }
+
+  /// Whether it starts any member of a plan without a supervisor.
+  package var startsByHand: Bool { if case .startNewMember = self { true } else { restartsByHand } }
 
   /// Whether only the command can tell what is lost, so that the step forecasts nothing.
   var tellsLossItself: Bool { [.planRepair, .verifyAll, .goOnAlone, .leaveDisk].contains(self) }
@@ -114,7 +128,12 @@ extension Purpose {
     case .repair(let actions, isInPlace: true): "\(actions), and keeps the old files"
     case .repair(let actions, isInPlace: false): "\(actions), in a new data directory"
     case .planRepair: "shows what a repair would do and lose, or what helps instead"
-    case .verifyAll: "checks all parts together, and prints the commands that help"
+    case .verifyAll: "checks all of it together, and prints the plan"
+    case .saveDeleted: "saves the database that the running server still has open"
+    case .resumeReplacement: "goes on where an earlier run has stopped, and says what is left to do"
+    case .makeDirectory: "makes the empty data directory"
+    case .waitUntilServing: "waits until the members serve, and checks that they have the same keys"
+    case .startMember(let name): "starts \(shown(name))"
     case .giveFiles(let user): "gives all files to user \(user)"
     case .leaveDisk:
       "writes what can be read to NEW, which must be on another disk; it first says what is lost"
@@ -135,8 +154,10 @@ extension Purpose {
     case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
     case .stopService: "stops etcd"
     case .waitUntilStopped(_, isStopped: true): "waits until etcd has ended"
-    case .waitUntilStopped(let product, _): Self.stopText(product)
-    case .waitUntilRunning: Self.waitText
+    case .waitUntilStopped(let product, _):
+      "first stop etcd, and \(product.map { "\($0), which" } ?? "whatever") restarts it; this waits for that"
+    case .waitUntilRunning(let product):
+      "start \(product) on this member now, in another terminal; this waits until it runs"
     case .setFlags:
       "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
     case .endForce: "takes --force-new-cluster away: a start with it removes all other members"
@@ -148,13 +169,10 @@ extension Purpose {
     case .allowFirstStart:
       "lets etcd start on the empty directory (if it ever had data, use `assay member replace`)"
     case .allowJoining:
-      "lets etcd start on the empty directory. With its old --initial-cluster and "
-        + "--initial-cluster-state it may start a new, empty cluster, so change them first"
+      "lets etcd start here; with its old --initial-cluster-state it may start a new, empty cluster"
     case .restoreBackup(let revision):
       "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
-    case .restoreCopy(let revision):
-      "makes a new cluster with one member from the database, at revision \(revision); then start "
-        + "etcd with the new directory"
+    case .restoreCopy(let revision): Self.copyText(revision)
     case .restoreMember(let name): "writes \(shown(name)) as a member of the new cluster"
     case .dropAbsentVoters:
       "only if they never ran and are not going to: removes all other members"
@@ -162,42 +180,24 @@ extension Purpose {
     case .removeMember(let name):
       "removes \(shown(name)) from the cluster; the others must be running"
     case .replaceMember(let name):
-      "proves that the running members have a quorum and all data, removes \(shown(name)), sets its "
-        + "files aside and adds it anew. Without --yes, it only shows its plan"
+      "checks that the running members have all data, then replaces \(shown(name)); its files are kept"
     case .addRemovedMember(let name):
-      "sets the old files aside, and adds \(shown(name)) as a new member; do this only if it is to "
-        + "join its cluster again"
-    case .startNewMember(let name): Self.joinText(name)
-    case .startEmptyMember(let name): Self.fillText(name)
-    case .startCopy:
-      "starts the copy as a cluster with one member; add your other flags, and leave out "
-        + "--force-new-cluster at later starts"
+      "only if \(shown(name)) is to join again: adds it as a new member"
+    case .startNewMember(let name):
+      "starts \(shown(name)); if `member replace` has printed another ETCD_INITIAL_CLUSTER, use that"
+    case .startCopy: Self.startOfCopyText
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns free space to the disk; it fails for a member that is down"
     case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
     }
   }
 
-  private static let waitText =
-    "etcd must now run on this member alone, with its usual flags; this waits until it does, so "
-    + "start it in another terminal"
+  private static let startOfCopyText =
+    "starts the copy as a cluster with one member; add your other flags, and leave out "
+    + "--force-new-cluster at later starts"
 
-  private static func joinText(_ name: String) -> String {
-    "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
-      + "such as those for certificates. If `member replace` has printed another "
-      + "ETCD_INITIAL_CLUSTER, the members have changed: use its URLs"
-  }
-
-  private static func fillText(_ name: String) -> String {
-    "starts \(shown(name)) with an empty directory, which the running member fills; add its usual "
-      + "flags. It stays in the foreground, so run any later step in another terminal, after half "
-      + "a minute"
-  }
-
-  private static func stopText(_ product: String?) -> String {
-    let what =
-      product.map { "\($0), which restarts it" }
-      ?? "whatever restarts it, such as a kubelet or systemd (--deployment gives the commands)"
-    return "first stop etcd on this member, and \(what); this waits until etcd has ended"
+  private static func copyText(_ revision: Int64) -> String {
+    "makes a new cluster with one member from the database, at revision \(revision); then start "
+      + "etcd with the new directory"
   }
 }

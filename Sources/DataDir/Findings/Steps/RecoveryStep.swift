@@ -9,8 +9,12 @@ package struct RecoveryStep: Equatable, Sendable {
     case replaceEndpoint
     /// Clients need certificates.
     case addCertificates
-    /// The directories to start after this step.
-    case thenStart([String])
+    /// No later step of these starts the server again.
+    case thenStart
+    /// The data directory of the member was not named.
+    case useOwnDirectory
+    /// Nothing shows that the directory is that of the member.
+    case checkOwner
     /// What keeps the data instead, if the cluster is gone.
     case ifAlone(ShellCommand)
     /// An alternative for a removed member: restore its keys into a new cluster.
@@ -21,10 +25,6 @@ package struct RecoveryStep: Equatable, Sendable {
     case setPassword
     /// The start command would use etcd's default client URLs.
     case addClientURLs
-    /// No command starts the server again, because its supervisor is not known.
-    case thenStartAsBefore
-    /// The member that fills the others must run before this step.
-    case firstStart(String)
     /// The revision may go back.
     case restartClients
     /// Why no command changes the flags in the deployment.
@@ -37,8 +37,6 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameSupervisor
     /// No backup was named, and one may have what is lost.
     case nameBackups
-    /// The repair keeps the most data, which may be a state that never existed.
-    case orConsistent
     /// The database and the WAL have different histories, and the repair keeps one of them.
     case chooseHistory(kept: HistoryPart)
     /// The same choice, for a database that etcd has made from the WAL of a restore alone.
@@ -47,21 +45,17 @@ package struct RecoveryStep: Equatable, Sendable {
     case mayChooseHistory
     /// The member has no rows, and nothing proves that a named backup belongs to its WAL.
     case vouchForBackup
-    /// The repaired member does not serve without the others.
-    case needsQuorum
     /// The member seems to be alone, but the entries that add others may be lost.
     case unlessOthersJoined
-    /// A defragmentation has left this `db.tmp.*` file, and it is not on the command line.
-    case nameLeftover(String)
     /// The disk is too full for the new files.
     case needsRoom
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
       switch self {
-      case .nameBackups, .orConsistent, .needsQuorum, .needsRoom, .chooseHistory,
+      case .nameBackups, .needsRoom, .chooseHistory,
         .chooseRestoredData, .mayChooseHistory,
-        .vouchForBackup, .unlessOthersJoined, .nameLeftover:
+        .vouchForBackup, .unlessOthersJoined:
         true
       case _: false
       }
@@ -78,6 +72,8 @@ package struct RecoveryStep: Equatable, Sendable {
   package var losses: [DataLoss]
   /// The data directory that it changes, or on which it starts a server; nil for none.
   package var directory: String?
+  /// The host of that directory, as its path or the member's peer URL has it; nil if unknown.
+  package var host: String?
   /// The flags that a server needs for this start, whatever else starts it.
   package var flags: [String: String] = [:]
 
@@ -120,8 +116,19 @@ extension RecoveryStep {
     return texts.isEmpty ? nil : texts.joined(separator: ", and ")
   }
 
+  /// The command as a plan has it: a server goes to the background, so that later steps can run.
+  package var pastedText: String {
+    switch purpose {
+    case .startMember(let name), .startNewMember(let name):
+      "nohup \(command.text) >>\(shellWord(name.replacing("/", with: "_") + ".log")) 2>&1 &"
+    case _: command.text
+    }
+  }
+
   /// Returns the purpose as a comment of the shell, and the command.
-  fileprivate func lines(_ form: ReportForm, label: String, isLast: Bool) -> [String] {
+  ///
+  /// A plan lists the losses above all its steps.
+  func lines(_ form: ReportForm, label: String, isLast: Bool, isOfPlan: Bool = false) -> [String] {
     // A repair that succeeds exits with 1.
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     // The alarm must be disarmed even if a member is down, or if the block has run before.
@@ -130,10 +137,11 @@ extension RecoveryStep {
       exitsWithOne ? " || test $? = 1" : mayFail ? " || true" : command.isList ? " || exit" : ""
     let end = isLast ? "" : onFailure
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
-    let remarks = losses.condensed.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
+    let remarks =
+      (isOfPlan ? [] : losses).condensed.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
     return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
       + remarks.flatMap { form.wrap($0, after: "  # ", then: "  #   ") }
-      + ["  " + command.text + end]
+      + ["  " + (isOfPlan ? pastedText : command.text) + end]
   }
 
   /// Writes the step: `command`, `purpose`, and `loses` if something is lost.
@@ -155,14 +163,16 @@ extension RecoveryStep.Hint {
     case .setPassword: " (export ETCDCTL_PASSWORD first)"
     case .addClientURLs:
       ". No file shows its client URLs, so add --listen-client-urls and --advertise-client-urls"
-    case .thenStart(let paths): "; then start \(listed(paths))"
+    case .thenStart: "; then start etcd as before"
+    case .useOwnDirectory:
+      ". Its directory was not named: if its etcd has another --data-dir, use that in these steps"
+    case .checkOwner:
+      ". No file shows which member had this directory: check that the name is right"
     case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
     case .orRestore(let command): "; or, for a cluster with new ids: \(command.text)"
     case .unlessLogIsElsewhere:
       ". If etcd runs with --wal-dir, do none of this: verify again with that option, or with "
         + "--deployment"
-    case .firstStart(let path): "; before this, start etcd on \(shown(path)) with its usual flags"
-    case .thenStartAsBefore: "; then start etcd as before"
     case .restartClients: "; afterwards restart the clients that keep a cache, such as API servers"
     case .flagsByHand(let reason):
       ". Give the flags of the last command to whatever starts etcd; no command does that here: "
@@ -176,11 +186,10 @@ extension RecoveryStep.Hint {
     case .chooseHistory(kept: .database):
       "This plan acts as --keep database. That is right if etcd has run on a truncated WAL: etcd has "
         + "answered none of the writes that it skipped. If db was copied or restored from elsewhere, "
-        + "or is damaged, compare with --keep wal, without --accept-loss"
+        + "or is damaged, --keep wal is right"
     case .chooseHistory(kept: .wal):
       "This plan acts as --keep wal. That is right if db was copied here by mistake. If etcd has run "
-        + "on a truncated WAL, or db was restored on purpose, compare with --keep database, without "
-        + "--accept-loss"
+        + "on a truncated WAL, or db was restored on purpose, --keep database is right"
     case .chooseRestoredData(kept: .database):
       "This keeps only what etcd serves now. Accept that only if the backup that was restored is "
         + "lost: with it as a further path, a repair brings its keys back"
@@ -193,22 +202,13 @@ extension RecoveryStep.Hint {
     case .vouchForBackup:
       "Nothing proves that the WAL continues a backup. If you know that it does, name only that "
         + "backup and add --keep wal"
-    case .needsQuorum:
-      "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
-        + "it then asks you to accept the loss of any writes that only they had"
     case .unlessOthersJoined:
       "The files show no other voter. If the cluster has some, do not repair this member alone, or "
         + "it serves other data than they do: verify with their directories, or use `assay member "
         + "replace`"
-    case .nameLeftover(let path):
-      "First verify with \(shown(path)) too: a defragmentation has left it, and it may have what is "
-        + "lost. etcd deletes it at its next start"
     case .needsRoom:
       "The disk is full: first free the size of the database and 150 MB more, or write to another "
         + "disk with --output NEW instead of --in-place"
-    case .orConsistent:
-      "Run it first without --accept-loss: it then only shows the loss (all with -w json), and any "
-        + "earlier, complete state that --consistent can write instead"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }
@@ -237,7 +237,9 @@ extension [RecoveryStep] {
     guard let directory = self[place].directory,
       contains(where: { $0.directory ?? directory != directory })
     else { return number }
-    return number + "on the host of \(shown(directory)): "
+    let isSpread = Set(compactMap(\.host)).count > 1 && !directory.hasPrefix("ssh://")
+    let host = self[place].host.flatMap { isSpread ? " (\(shown($0)))" : nil } ?? ""
+    return number + "on the host of \(shown(directory))\(host): "
   }
 
   /// The first step that does more than stop a server.

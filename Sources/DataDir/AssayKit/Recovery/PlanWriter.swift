@@ -1,0 +1,256 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import DataDirRepair
+internal import Findings
+internal import SchemaFormat
+
+/// Writes the plan of the kind that the table of situations has chosen.
+struct PlanWriter {
+  private let survey: ClusterSurvey
+  private let steps: ClusterSteps
+  /// What is lost by giving up the other histories; empty if there is only one.
+  private let givenUp: [DataLoss]
+  private var outage: Outage { survey.outage }
+
+  init(_ survey: ClusterSurvey, givingUp losses: [DataLoss] = []) {
+    self.survey = survey
+    steps = ClusterSteps(survey)
+    givenUp = losses
+  }
+
+  /// The comparison, with what each repaired member then has.
+  var comparison: MembersReport? { survey.comparison }
+
+  /// Returns the plan, with steps that are not yet fitted to a supervisor or a host.
+  ///
+  /// - Throws: `FileError` if a file cannot be read a second time.
+  func plan() throws -> RecoveryPlan {
+    var plan: RecoveryPlan
+    switch survey.situation.way {
+    case .prepare: return survey.preparation ?? RecoveryPlan(.prepare, "")
+    case .choose: plan = try SplitCluster(outage).plan()
+    case .keep: plan = keep()
+    case .mend: plan = try mend()
+    case .ask: plan = ask()
+    case .rebuild: plan = try Rebuild(survey, givingUp: givenUp).plan()
+    case .restore: plan = Restore(survey, givingUp: givenUp).plan()
+    }
+    for place in plan.options.indices {
+      plan.options[place].steps = plan.options[place].steps.map(withHost)
+    }
+    // Nothing tells whether a directory without a WAL has it elsewhere.
+    if outage.sites.count == 1, outage.sites[0].root != nil, outage.sites[0].parts.wal == nil,
+      !outage.setting.supervision.knowsLog
+    {
+      for place in plan.options.indices {
+        plan.options[place].steps[0].hints.append(.unlessLogIsElsewhere)
+      }
+    }
+    plan.summary = try PlanNotes(survey, plan).summary()
+    return plan
+  }
+
+  private func withHost(_ step: RecoveryStep) -> RecoveryStep {
+    var step = step
+    step.host = step.host ?? survey.seats.first { $0.directory == step.directory }?.host
+    return step
+  }
+
+  /// Returns how a sound member of several goes on without the others; only the JSON form lists it.
+  func stepsWithoutOthers(_ report: TargetReport) throws -> [RecoveryStep] {
+    guard outage.comparison == nil, outage.setting.plan != nil, survey.situation.way == .keep,
+      let site = MemberSite(report), site.parts.owner != nil, site.needsOthers,
+      report.verdict != .errors, report.findings.allSatisfy(\.steps.isEmpty),
+      let command = site.goOnAlone
+    else { return [] }
+    let isDeployed = !outage.setting.goal.deploymentOptions.isEmpty && report.origin == nil
+    let offer =
+      isDeployed
+      ? try outage.repairs.offer(report, with: []) {
+        ($0.goesOnAlone, $0.offersConsistent) = (true, false)
+      } : nil
+    let start =
+      offer == nil ? [] : steps.start(survey.seats.filter(\.goesOn), changed: [site.directory])
+    let all = outage.fitted([offer?.step ?? RecoveryStep(command, .goOnAlone)] + start, of: report)
+    return RecoveryPlan(.rebuild, "", options: [RecoveryOption("", nil, steps: all)]).steps
+  }
+
+  // MARK: A quorum goes on
+
+  /// Members that need no work are only started; one member alone gets no plan for that.
+  private func keep() -> RecoveryPlan {
+    let going = survey.seats.filter(\.goesOn)
+    guard outage.comparison != nil, !going.isEmpty else {
+      guard let comparison = outage.comparison else { return RecoveryPlan(.keep, "") }
+      let advice =
+        comparison.voterCount > 0 ? "Name the data directories of the members for a plan." : ""
+      return RecoveryPlan(.keep, Restore(survey).adviceOnForks ?? advice)
+    }
+    let hasQuorum = survey.situation.quorum == .kept
+    let summary =
+      "Start \(going.titles): \(hasQuorum ? reach.text : "nothing of these files is lost")."
+    guard hasQuorum, going.count > 1, !going.allSatisfy(\.isRunning),
+      going.allSatisfy({ $0.site?.report.verdict != .errors })
+    else { return RecoveryPlan(.keep, summary) }
+    var start = steps.start(going, changed: [])
+    if !start.isEmpty { start[0].losses = reach.losses }
+    let option = RecoveryOption(
+      "start \(going.titles)",
+      reach.losses.isEmpty ? .whole : .unproven,
+      steps: start
+    )
+    return RecoveryPlan(.keep, summary, options: start.isEmpty ? [] : [option])
+  }
+
+  /// What the members that go on have, by their comparison.
+  private var reach: (text: String, losses: [DataLoss]) {
+    let all = "no committed entry is missing"
+    guard let comparison = survey.comparison else { return (all, []) }
+    if comparison.hasLostCommits {
+      return (
+        "they have all but the lost entries above",
+        [DataLoss(.lost, .told("the entries that the comparison names"))]
+      )
+    }
+    if let place = comparison.forkedBackup {
+      let path = comparison.members[place].path
+      return (
+        "they have all of their own history, but not the later writes of \(shown(path))",
+        [DataLoss(.lost, .rows(of: path))]
+      )
+    }
+    guard let best = comparison.sources.first,
+      comparison.isEndUnknown || best.keptIndex < comparison.snapshotIndex,
+      survey.voters.count > 1, survey.unnamed.isEmpty
+    else { return (all, []) }
+    return ("they have all that the files show, but all WALs may lack the last writes", best.losses)
+  }
+
+  private func mend() throws -> RecoveryPlan {
+    var going = survey.seats.filter(\.goesOn)
+    let lost = survey.seats.filter(\.isLost)
+    let doubts = try checkNewest(of: &going, discarding: lost)
+    let repaired = going.filter { $0.repair != nil }
+    for offer in repaired.compactMap(\.repair) { outage.repairs.take(offer) }
+    // Files of another history or cluster could vote, and `member replace` does not take them.
+    let foreign = lost.filter { seat in
+      seat.site.map { site in
+        !survey.sites.contains { $0.path == site.path }
+          || site.parts.wal?.metadata != nil && !seat.isIdentified
+      } ?? false
+    }
+    var all = repaired.compactMap(\.repair?.step) + steps.setAside(foreign, loses: givenUp)
+    all += steps.start(going, changed: repaired.map(\.directory))
+    let donors = going.compactMap(\.site).flatMap(\.lossOfUnloggedRows).prefix(1)
+    all += steps.join(
+      lost.map { ($0, losses(of: $0) + donors + ($0.site == nil ? [] : doubts)) },
+      going + survey.seats.filter(\.isUnnamed),
+      aside: foreign.map(\.directory),
+      areListed: true
+    )
+    if !all.isEmpty {
+      let known = all[0].losses
+      all[0].losses += (givenUp + reach.losses).filter { !known.contains($0) }
+    }
+    let parts = [
+      ("repair", repaired), ("start", going.filter { !$0.isRunning || $0.repair != nil }),
+      ("replace", lost),
+    ]
+    .filter { !$0.1.isEmpty }.map { "\($0) \($1.titles)" }
+    let title = parts.joined(separator: ", then ")
+    let isWhole = all.flatMap(\.losses).allSatisfy(\.isOfTornTail)
+    let hasQuorum = survey.situation.quorum == .kept
+    let end =
+      !isWhole
+      ? "see what that loses" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
+    let isAlone = survey.seats.count == 1 && outage.comparison == nil
+    return RecoveryPlan(
+      .mend,
+      isAlone ? "" : parts.isEmpty ? "The members run." : "\(title.capitalized): \(end).",
+      options: parts.isEmpty
+        ? [] : [RecoveryOption(title, isWhole ? .whole : .unproven, steps: all)]
+    )
+  }
+
+  /// What a member has that the others lack.
+  private func losses(of seat: Seat) -> [DataLoss] {
+    guard let site = seat.site, survey.sites.contains(where: { $0.path == site.path }) else {
+      return []
+    }
+    let keys = survey.comparison == nil ? [] : outage.compared(site)?.member.ownKeys ?? []
+    return (keys.isEmpty ? [] : [DataLoss(.changed, .rows(of: site.path), keys: keys)])
+      + site.lossOfUnloggedRows
+  }
+
+  /// Asks the proof whether the newest member that goes on has all that the discarded files show.
+  ///
+  /// If a repair gives it the rest, that becomes a step. A running cluster is ahead of any files, so
+  /// there `member replace` asks the proof.
+  ///
+  /// - Returns: What the proof doubts.
+  private func checkNewest(of going: inout [Seat], discarding lost: [Seat]) throws -> [DataLoss] {
+    func lastIndex(_ place: Int) -> UInt64 {
+      going[place].repair?.prospect.lastIndex ?? going[place].site?.parts.wal?.lastValidIndex ?? 0
+    }
+    let discarded = lost.compactMap(\.site).filter { site in
+      survey.sites.contains { $0.path == site.path }
+    }
+    guard discarded.contains(where: \.report.givesRows), survey.situation.quorum == .kept,
+      !going.contains(where: \.isRunning),
+      let newest = going.indices.filter({ going[$0].isVoter }).max(by: {
+        lastIndex($0) < lastIndex($1)
+      }),
+      going[newest].repair == nil, let site = going[newest].site, site.report.origin == nil
+    else { return [] }
+    let others = survey.sites.filter { $0.path != site.path && $0.report.givesRows }.map(\.report)
+    guard
+      let plan = try outage.repairs.plan(site.report, with: others, { $0.offersConsistent = false })
+    else { return [] }
+    switch plan.verdict {
+    case .sound: return []
+    case .refused(let refusal):
+      return [DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))]
+    case .repair:
+      guard !plan.losesData, let offer = try outage.repairs.offer(site.report, with: others) else {
+        return plan.losses
+      }
+      going[newest].condition = .repairable(offer)
+      return []
+    }
+  }
+
+  // MARK: It depends on the others
+
+  private func ask() -> RecoveryPlan {
+    let (names, unread) = (survey.unnamed.titles, outage.setting.gaps.unread)
+    guard unread.isEmpty else {
+      return RecoveryPlan(
+        .ask,
+        "Change nothing before \(listed(unread.map(shown))) can be read: \(names) may have writes that "
+          + "the others lack. If that is lost for good, verify again without it."
+      )
+    }
+    let unplaced = survey.unplaced.map(shown)
+    let owner =
+      unplaced.isEmpty
+      ? ""
+      : "No file shows which member had \(listed(unplaced)). If the others serve, replace it: `assay member replace "
+        + "\(shellWord(survey.unplaced[0])) --name NAME`. Otherwise: "
+    let first = Rebuild(survey).preview ?? Restore(survey).preview
+    return RecoveryPlan(
+      .ask,
+      "\(owner)Before you start or change any member, verify with the directory of \(names) too, which may "
+        + "have later writes. If \(survey.unnamed.count > 1 ? "they are" : "it is") lost for good, "
+        + "`\(outage.verify(outage.paths, adding: ["--alone"]).text)` prints the steps."
+        + (first.map { " " + $0 } ?? "")
+    )
+  }
+}
+
+extension String {
+  /// The text with a capital letter at its start.
+  var capitalized: String { prefix(1).uppercased() + dropFirst() }
+}

@@ -1,0 +1,138 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import DataDirRepair
+internal import EtcdMessages
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// The plan if no member can go on: a new cluster from a backup, or from a copy of a directory.
+struct Restore {
+  private let survey: ClusterSurvey
+  private let givenUp: [DataLoss]
+  private var outage: Outage { survey.outage }
+
+  init(_ survey: ClusterSurvey, givingUp losses: [DataLoss] = []) {
+    self.survey = survey
+    givenUp = losses
+  }
+
+  /// The newest undamaged source of each history, the newest first.
+  private var sources: [MemberSite] {
+    let live = survey.directories.map(\.path)
+    let sound = survey.sites.filter {
+      $0.report.verdict != .errors && $0.parts.backend != nil && !live.contains($0.path)
+        && $0.report.origin?.isConnected != false
+    }
+    let ends = outage.setting.histories?.ends(among: sound.map(\.path)).map(\.path)
+    return ends.map { $0.compactMap { path in sound.first { $0.path == path } } } ?? sound
+  }
+
+  /// A copied data directory is restored as a whole: its WAL may have writes that its database lacks.
+  private func path(of site: MemberSite) -> String {
+    outage.setting.copies[site.path] ?? site.source
+  }
+
+  /// Returns the plan, or why there is none.
+  func plan() -> RecoveryPlan {
+    let options = options
+    guard let preview else {
+      let hasMembers =
+        outage.sites.count > 1 || !outage.setting.gaps.empty.isEmpty && !outage.sites.isEmpty
+      let advice = Rebuild(survey).preview.map { " " + $0 } ?? ""
+      return RecoveryPlan(
+        .restore,
+        hasMembers ? "No directory can be used as it is. Name a backup, too.\(advice)" : ""
+      )
+    }
+    let start =
+      survey.directories.isEmpty
+      ? "Start no member on an empty directory, and check that its disk is mounted."
+      : "Start no member: none can go on with its own files."
+    return RecoveryPlan(.restore, "\(start) \(preview)", options: options)
+  }
+
+  /// The ways to restore; none if no file shows the members.
+  var options: [RecoveryOption] {
+    guard !survey.voters.isEmpty else { return [] }
+    return sources.flatMap { site in [continued(site), option(site)].compactMap { $0 } }
+  }
+
+  private func option(_ site: MemberSite) -> RecoveryOption {
+    let revision = site.parts.backend?.revision ?? 1
+    let isFile = path(of: site) == site.source && site.kind != .dataDir
+    let later = DataLoss(
+      .mayBeLost,
+      .told(
+        "all that was written after "
+          + (isFile ? "revision \(revision)" : "the end of \(shown(path(of: site)))")
+      )
+    )
+    let hasV2 = outage.comparison?.usesV2 == true
+    let steps = ClusterSteps(survey).restore(
+      path(of: site),
+      options: hasV2 && !isFile ? ["--accept-loss"] : [],
+      loses: givenUp + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
+        + (hasV2 ? [DataLoss(.lost, .v2Keys)] : [])
+    )
+    // A directory has entries beyond its database, so only the restore finds its revision.
+    return RecoveryOption(
+      "restore \(shown(path(of: site))) as \(survey.voters.titles)",
+      isFile ? .earlier(revision: revision) : .unproven,
+      raisesRevision: true,
+      steps: steps
+    )
+  }
+
+  /// Returns the restore with archived segments that continue a backup; nil if there are none.
+  private func continued(_ site: MemberSite) -> RecoveryOption? {
+    guard site.kind != .dataDir, let index = site.parts.backend?.consistentIndex,
+      let log = survey.sites.first(where: { log in
+        log.kind == .walDir && log.parts.wal?.term(at: index &+ 1) != nil
+          && outage.setting.histories?.conflict(site.path, log.path) == false
+      }),
+      let wal = log.parts.wal, case let last = min(wal.lastValidIndex, wal.hardState?.commit ?? 0),
+      last > index
+    else { return nil }
+    let steps = ClusterSteps(survey).restore(
+      site.source,
+      options: ["--source", log.source, "--index", "\(last)"],
+      loses: givenUp + [DataLoss(.mayBeLost, .told("all that was written after entry \(last)"))]
+    )
+    return RecoveryOption(
+      "restore \(shown(site.path)) with the segments of \(shown(log.path)) up to entry \(last); a lower "
+        + "--index, or --revision, gives an earlier point in time",
+      .unproven,
+      raisesRevision: true,
+      steps: steps
+    )
+  }
+
+  /// The restore of one member from each source, as a sentence; nil if there is no source.
+  var preview: String? {
+    let sources = sources
+    guard let newest = sources.first?.parts.backend?.revision else { return nil }
+    let commands = sources.map {
+      "`\(ShellCommand.restore(path(of: $0), to: "NEW", above: newest).text)`"
+    }
+    let hasDamaged = survey.sites.contains { $0.kind != .dataDir && $0.report.verdict == .errors }
+    let choice =
+      sources.count > 1
+      ? "Nothing proves that all backups are of one history. To restore the newest of one"
+      : "To restore the newest\(hasDamaged ? " undamaged" : "") \(sources[0].kind == .dataDir ? "copy" : "backup")"
+    return "\(choice) with other names or URLs, run this for each member, with its --name and the "
+      + "--initial-cluster: \(commands.joined(separator: " or "))."
+  }
+
+  /// The same for backups that fork, if nothing else is named or wrong; otherwise nil.
+  var adviceOnForks: String? {
+    let isClean = outage.reports.allSatisfy {
+      $0.verdict != .errors && $0.parts?.layout.isSealable == true
+    }
+    let hasFork = outage.setting.histories?.histories.contains { !$0.branches.isEmpty } == true
+    return isClean && hasFork && outage.comparison?.findings.isEmpty == true ? preview : nil
+  }
+}

@@ -1,0 +1,120 @@
+internal import ByteCoding
+
+/// One way to a serving cluster: what it loses, and every command.
+package struct RecoveryOption: Equatable, Sendable {
+  /// What is proven of the state that the cluster serves afterwards.
+  package enum Grade: Equatable, Sendable {
+    /// Nothing is lost.
+    case whole
+    /// It is the state that the cluster had at a revision; later writes may be lost.
+    case earlier(revision: Int64)
+    /// Neither.
+    case unproven
+  }
+
+  /// What it does, as a clause in the imperative.
+  package var title: String
+  /// What is proven of its result; nil if it only prepares, or leads to another plan.
+  package var grade: Grade?
+  /// Whether clients with a cache see no mixed times, and no revision that goes back.
+  package var suitsKubernetes: Bool
+  /// The commands, in the order to run them.
+  package var steps: [RecoveryStep]
+
+  /// Creates an option; one that loses nothing suits Kubernetes.
+  package init(
+    _ title: String,
+    _ grade: Grade?,
+    raisesRevision: Bool = false,
+    steps: [RecoveryStep]
+  ) {
+    self.title = title
+    self.grade = grade
+    self.steps = steps
+    suitsKubernetes = grade == .whole || raisesRevision
+  }
+
+  /// What its steps lose, each loss once.
+  package var losses: [DataLoss] {
+    steps.flatMap(\.losses).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+
+  /// Returns what the operator must know to choose it, a sentence or a loss each.
+  func remarks(isOneOfSeveral: Bool) -> [String] {
+    let fit =
+      suitsKubernetes
+      ? "Suits Kubernetes: the revision does not go back."
+      : "With Kubernetes, restart the API servers afterwards: their caches may have what is lost."
+    return losses.condensed.map { loss in
+      // The proof takes a torn write for what it looks like.
+      (grade == .whole ? "One doubt remains: it LOSES " : "LOSES ") + loss.clause + loss.keyNote
+    }
+      + (isOneOfSeveral ? [fit] : [])
+  }
+
+  /// The steps in parts that are pasted one at a time.
+  ///
+  /// A start by hand is in no block with other steps, because most members have a supervisor.
+  private var parts: [(lead: String?, places: Range<Int>)] {
+    var parts: [(lead: String?, places: Range<Int>)] = []
+    var first = 0
+    while first < steps.count {
+      let isStart = steps[first].purpose.startsByHand
+      let end = steps[first...].firstIndex { $0.purpose.startsByHand != isStart } ?? steps.count
+      let how =
+        steps[first].purpose.restartsByHand
+        ? "as you always do" : "with these --initial-cluster flags"
+      let start =
+        "\(first == 0 ? "Start" : "If that has worked, start") etcd \(how). By hand, add your other flags:"
+      parts.append((isStart ? start : first == 0 ? nil : "Then:", first..<end))
+      first = end
+    }
+    return parts
+  }
+
+  /// Returns each part: the sentence before it, and its commands under their purposes.
+  func blocks(_ form: ReportForm) -> [(lead: String?, lines: [String])] {
+    parts.map { lead, places in
+      let lines = places.flatMap { place in
+        steps[place].lines(
+          form,
+          label: steps.label(of: place),
+          isLast: place == steps.count - 1,
+          isOfPlan: true
+        )
+      }
+      let isBlock = places.count > 1 && !steps[places.lowerBound].purpose.startsByHand
+      return (lead, isBlock ? shellBlock(lines, indent: "  ") : lines)
+    }
+  }
+
+  func writeFields(to writer: inout JSONWriter) {
+    writer.field("title", title)
+    writer.field("grade", grade?.word)
+    if case .earlier(let revision) = grade { writer.field("revision", revision) }
+    writer.field("suitsKubernetes", suitsKubernetes)
+    writer.strings("loses", losses.map { $0.clause + $0.keyNote })
+    writer.objects("steps", steps) { writer, step in
+      writer.field("command", step.pastedText)
+      writer.field("purpose", step.purposeText)
+      writer.field("host", step.host)
+      writer.field("directory", step.directory)
+      writer.field("loses", step.lossText)
+    }
+  }
+}
+
+extension RecoveryOption.Grade {
+  fileprivate var word: String {
+    switch self {
+    case .whole: "whole"
+    case .earlier: "earlier"
+    case .unproven: "unproven"
+    }
+  }
+
+  /// The grade as a heading has it.
+  package var text: String {
+    if case .earlier(let revision) = self { "\(word), revision \(revision)" } else { word }
+  }
+}

@@ -1,0 +1,130 @@
+package import ByteCoding
+
+/// What to do about all paths that were named, from the outage to a serving cluster.
+///
+/// > Source: verify.md, "The plan".
+package struct RecoveryPlan: Equatable, Sendable {
+  /// The kinds of plans; the table of situations chooses one.
+  package enum Way: String, CaseIterable, Sendable {
+    /// Something must be done before the files can be judged.
+    case prepare
+    /// The files have several histories, and the operator chooses one.
+    case choose
+    /// No member has to be repaired or replaced.
+    case keep
+    /// A quorum goes on; the other members are repaired or replaced.
+    case mend
+    /// It depends on members that were not named.
+    case ask
+    /// One member goes on with what all files have, and the others join it.
+    case rebuild
+    /// A new cluster is made from a backup.
+    case restore
+  }
+
+  /// What becomes of a directory.
+  package enum Fate: String, Sendable {
+    /// No step changes it.
+    case kept
+    /// Its files are repaired.
+    case repaired
+    /// Its files are set aside, and the member gets its data from elsewhere.
+    case replaced
+    /// The operator decides.
+    case undecided
+  }
+
+  /// Which kind of plan it is.
+  package var way: Way
+  /// What to do, in a few sentences; empty if the report on the only path says it all.
+  package var summary: String
+  /// The ways to a serving cluster, of which the operator takes one.
+  package var options: [RecoveryOption]
+
+  /// Creates a plan.
+  package init(_ way: Way, _ summary: String, options: [RecoveryOption] = []) {
+    self.way = way
+    self.summary = summary
+    self.options = options
+  }
+
+  /// The steps of the first option that change something; none if a history must be chosen.
+  ///
+  /// They are what findings and comparisons list. Whoever runs these starts and checks etcd.
+  package var steps: [RecoveryStep] {
+    let all = way == .choose || way == .keep ? [] : options.first?.steps ?? []
+    var steps: [RecoveryStep] = []
+    for (place, step) in all.enumerated() where step.purpose != .waitUntilServing {
+      guard step.purpose.restartsByHand else {
+        steps.append(step)
+        continue
+      }
+      if way == .rebuild, let directory = step.directory,
+        all[place...].contains(where: \.purpose.replacesMember)
+      {
+        let wait: ShellCommand = ["assay", "member", "wait", directory, "--running"]
+        steps.append(RecoveryStep(wait, .waitUntilRunning(product: "etcd")).on(directory))
+      } else if let last = steps.lastIndex(where: { !$0.purpose.stopsServer }),
+        !steps[last].hints.contains(.thenStart)
+      {
+        steps[last].hints.insert(.thenStart, at: 0)
+      }
+    }
+    return steps
+  }
+
+  /// Returns what becomes of the data directory at a path.
+  package func fate(of directory: String) -> Fate {
+    if way == .choose { return .undecided }
+    let own = steps.filter { $0.directory == directory }
+    if own.contains(where: \.purpose.setsAside) { return .replaced }
+    return own.contains(where: \.isRepair) ? .repaired : .kept
+  }
+
+  /// Returns the heading of an option.
+  private func heading(of place: Int) -> String {
+    let option = options[place]
+    let name = options.count > 1 ? "Option \(place + 1)" : "Plan"
+    return name + (option.grade.map { " (\($0.text))" } ?? "") + ": " + option.title
+  }
+
+  /// A heading, what to know about it, and the parts to paste, each with the sentence before it.
+  package typealias Section = (
+    heading: String, remarks: [String], blocks: [(lead: String?, lines: [String])]
+  )
+
+  /// Returns a section for each option, and a last one for the parts that all of them end with.
+  package func sections(_ form: ReportForm) -> [Section] {
+    let all = options.map { $0.blocks(form) }
+    var count = 0
+    while options.count > 1, all.allSatisfy({ $0.count > count + 1 }),
+      all.allSatisfy({ $0[$0.count - count - 1] == all[0][all[0].count - count - 1] })
+    {
+      count += 1
+    }
+    let own: [Section] = options.indices.map { place in
+      (
+        heading(of: place), options[place].remarks(isOneOfSeveral: options.count > 1),
+        all[place].dropLast(count)
+      )
+    }
+    return own + (count == 0 ? [] : [("After each option:", [], Array(all[0].suffix(count)))])
+  }
+
+  /// Returns the sections, each after an empty line.
+  package func lines(_ form: ReportForm) -> [String] {
+    sections(form).flatMap { heading, remarks, blocks in
+      ["", heading] + remarks.flatMap { form.wrap($0, after: "    ", then: "      ") }
+        + blocks.flatMap { lead, lines in (lead.map { form.wrap($0, after: "") } ?? []) + lines }
+    }
+  }
+
+  /// Writes the plan as an object.
+  package func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("situation", way.rawValue)
+    writer.field("summary", summary)
+    writer.objects("options", options) { $1.writeFields(to: &$0) }
+    writer.endObject()
+  }
+}
