@@ -246,7 +246,7 @@ let package = Package(
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
         "DataDirComparison", "Deployments", "Unpacking", "YAMLReading", "ImplementationLaws",
-        "Chaos", "Monitoring", "RemoteFiles",
+        "Chaos", "Monitoring", "ProofReading", "RemoteFiles",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),

@@ -77,6 +77,7 @@ package struct Proof: Sendable {
     checked[.end] = EndClause(pool, logs).objections()
     checked[.dissent] = DissentClause(pool).objections()
     checked[.quorum] = QuorumClause(pool, logs).objections()
+    checked[.quorum]? += RunningQuorumClause(pool)?.objections() ?? []
     checked[.result] = expected.objections(to: claim.result)
   }
 

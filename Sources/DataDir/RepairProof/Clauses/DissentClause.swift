@@ -9,10 +9,11 @@ internal import SchemaFormat
 /// What lies beyond the last entry and revision of the result is left to ``EndClause``.
 struct DissentClause {
   private let pool: Pool
+  private let replacement: RunningQuorumClause?
   private var history: History { pool.history }
   private var start: Claim.Start { pool.claim.start }
 
-  init(_ pool: Pool) { self.pool = pool }
+  init(_ pool: Pool) { (self.pool, replacement) = (pool, RunningQuorumClause(pool)) }
 
   func objections() -> [Objection] {
     let ofSources = pool.sources.flatMap { source in
@@ -261,6 +262,7 @@ struct DissentClause {
   /// Whether an entry has the right bytes of a row, and none has these.
   private func isDamagedCopy(_ row: HashedRow, unless logged: Set<WrittenContent>) -> Bool {
     history.rows.at(row.sum.main).contains { ours in
+      if replacement?.isDamaged(row, beside: ours, logged: logged) == true { return true }
       let isMade = history.entry(making: ours.sum.main) != nil
       guard ours.content != row.content else { return isMade || !row.isIntact }
       return row.resembles(ours) && (isMade || pool.puts.contains(ours.content))
@@ -313,7 +315,7 @@ struct DissentClause {
         && changes.contains {
           $0.bucket == bucket && $0.index > database.index ?? 0
         }
-      let hasSameHashes = database.term != nil || source.isOwn
+      let hasSameHashes = replacement == nil && (database.term != nil || source.isOwn)
       var names = theirs.differences(from: ours, in: bucket, withPasswords: hasSameHashes)
       if isSameHistory, database.damagedBuckets.contains(bucket) || isAhead {
         let known = isAhead ? history.settings : ours

@@ -48,6 +48,21 @@ package struct Claim {
     package init() {}
   }
 
+  /// What the other members say while they run, and are a quorum without this one.
+  package struct RunningQuorum {
+    /// Their term.
+    package var term: UInt64
+    /// Whether they have dropped the member, and nothing shows that an entry of its log did that.
+    package var mayBeForced: Bool
+
+    /// Describes them.
+    package init(term: UInt64, mayBeForced: Bool) {
+      (self.term, self.mayBeForced) = (term, mayBeForced)
+    }
+  }
+
+  /// The members whose database is the base, and which replace the member; nil for a repair.
+  package var runningQuorum: RunningQuorum?
   /// Where ``start`` comes from.
   package var base = Base.empty
   /// The first state.

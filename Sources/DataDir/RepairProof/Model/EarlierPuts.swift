@@ -12,7 +12,7 @@ struct EarlierPuts {
   private let compaction: Int64
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
-  private let mayRefuse: Bool
+  var mayRefuse: Bool
   /// Whether the WAL has every write since the cluster was founded.
   private let isFromStart: Bool
   /// Whether it has a gap, or a put that keeps its value: either may have made any row.

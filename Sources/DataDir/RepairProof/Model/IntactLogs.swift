@@ -49,8 +49,8 @@ struct IntactLogs {
   /// Whether the member's own WAL has all that it ever stored.
   var hasOwn: Bool { sources.first?.isOwn == true && !pool.sources.contains(where: showsOwnIsOld) }
 
-  /// Whether the WALs of the other members meet every quorum.
-  var areOthersEnough: Bool { meetEveryQuorum(withOwn: false) }
+  /// Whether the WALs of the other members meet every quorum, as those of a running quorum do.
+  var areOthersEnough: Bool { pool.claim.runningQuorum != nil || meetEveryQuorum(withOwn: false) }
 
   /// Whether all intact WALs do.
   var areEnough: Bool { meetEveryQuorum(withOwn: true) }
