@@ -148,6 +148,7 @@ final class SimulatedStream: RPCStream {
     case .status(let status):
       StatusResponse.with {
         ($0.header, $0.raftTerm, $0.raftIndex) = (answer.header, status.term, status.committedIndex)
+        ($0.leader, $0.raftAppliedIndex) = (status.leader, status.appliedIndex)
       }
     case .hashKV(let response):
       HashKVResponse.with {

@@ -50,10 +50,8 @@ struct LeftoverTests {
     try cluster.run("\(cluster.control(1)) compact --physical \(revision)")
     try #require(try cluster.keyCount(1) == 55)
     let plan = try cluster.attempt("\(Self.replace) --endpoints \(cluster.clientURL(1))")
-    #expect(!plan.output.contains("they have all keys"), "\(plan)")
-    // An ordinary removal looks like a forced start, so only a bump is refused.
-    let said = recovery.contains("--bump-revision") ? plan.errors : plan.output
-    #expect(said.contains(/(the cluster lacks|may never have had).* \/k\/25/), "\(plan)")
+    #expect(plan.status == 4 && plan.output.isEmpty, "\(plan)")
+    #expect(plan.errors.contains(/the cluster may lack: .* \/k\/25/), "\(plan)")
   }
 
   @Test func `a member is not added at the peer URL from before its update`() throws {

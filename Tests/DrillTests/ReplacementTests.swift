@@ -40,7 +40,8 @@ struct ReplacementTests {
     let plan = try cluster.attempt(steps.replacing(/\ --yes$/, with: " --timeout 60"))
     #expect(plan.status == 4 && plan.output.contains("systemctl stop m3"), "\(plan)")
     #expect(try cluster.run(state) == files && cluster.members() == before)
-    #expect(try cluster.run(steps).contains("same hash as on 2 other members"))
+    let said = try cluster.run(steps)
+    #expect(said.contains(/(?s)m3 and m[12] have the same keys and values.*is a voter/), "\(said)")
     try expectReplaced(cluster, before: before)
     let replaced = try cluster.members()
     #expect(try cluster.run(steps).contains("has been replaced"))
@@ -129,7 +130,7 @@ struct ReplacementTests {
     try cluster.put(21...60)
     #expect(try cluster.run("\(cluster.control(1)) user list").isEmpty)
     let refused = try cluster.attempt("\(Self.replace) --timeout 60 --yes")
-    #expect(refused.status == 4 && refused.errors.contains("may lack its users"), "\(refused)")
+    #expect(refused.status == 4 && refused.errors.contains(/may lack: .*users.*app/), "\(refused)")
   }
 
   @Test func `a single member whose last write the others cannot show is not replaced`() throws {
@@ -145,7 +146,7 @@ struct ReplacementTests {
     let refused = try cluster.attempt(
       "\(Self.replace) --endpoints \(cluster.clientURL(1)) --timeout 60 --yes"
     )
-    #expect(refused.status == 4 && refused.errors.contains("single member"), "\(refused)")
+    #expect(refused.status == 4 && refused.errors.contains(/may lack: .*\/k\/1/), "\(refused)")
   }
 
   @Test func `a copy does not stand for a member that runs, nor its files for another member`()

@@ -8,6 +8,8 @@ final class ServedCluster {
   let scratch: Scratch
   private let programs: String
   private let ports: [Int]
+  /// Whether clients need TLS and a certificate; `root.pem` is that of the user root.
+  private let isSecure: Bool
 
   /// A lock shows whether a member runs, because nothing may collect the status of one that ended.
   ///
@@ -24,39 +26,61 @@ final class ServedCluster {
 
     """
 
+  /// Makes an authority for the members and for root, and another one.
+  private static let certificates = """
+    new() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 \
+      -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" "${@:2}"; }
+    new ca && new other && for name in server root; do
+      new $name -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1 || exit
+    done
+    """
+
+  /// Starts three members of the release in the folder that a variable names.
+  convenience init(_ variable: String = "ASSAY_ETCD_3_5") throws {
+    try self.init(programs: try #require(ProcessInfo.processInfo.environment[variable]))
+  }
+
   /// Starts the members, and writes some keys.
-  init(_ variable: String = "ASSAY_ETCD_3_5") throws {
-    scratch = try Scratch()
-    programs = try #require(ProcessInfo.processInfo.environment[variable])
-    ports = (1...3).map { _ in Ports.takeTwo() }
-    let cluster = (1...3).map { "m\($0)=\(peerURL($0))" }
+  init(programs: String, count: Int = 3, isSecure: Bool = false) throws {
+    (scratch, self.programs, self.isSecure) = (try Scratch(), programs, isSecure)
+    ports = (1...count).map { _ in Ports.takeTwo() }
+    let cluster = (1...count).map { "m\($0)=\(peerURL($0))" }
+    let files = [("TRUSTED_CA", "ca.pem"), ("CERT", "server.pem"), ("KEY", "server.key")]
+    let tls = files.map { "\($0)_FILE=\(scratch.path($1))" } + ["CLIENT_CERT_AUTH=true"]
     try run("mkdir bin units")
+    if isSecure { try run(Self.certificates) }
     try scratch.write(Array(Self.systemctl.utf8), to: "bin/systemctl")
-    for number in 1...3 {
-      let settings = [
-        "NAME=m\(number)", "DATA_DIR=\(scratch.path("m\(number)"))",
-        "LISTEN_CLIENT_URLS=\(clientURL(number))", "ADVERTISE_CLIENT_URLS=\(clientURL(number))",
-        "LISTEN_PEER_URLS=\(peerURL(number))", "INITIAL_ADVERTISE_PEER_URLS=\(peerURL(number))",
-        "INITIAL_CLUSTER=\(cluster.joined(separator: ","))", "HEARTBEAT_INTERVAL=50",
-        "ELECTION_TIMEOUT=500",
-      ]
+    for number in 1...count {
+      let settings =
+        [
+          "NAME=m\(number)", "DATA_DIR=\(scratch.path("m\(number)"))",
+          "LISTEN_CLIENT_URLS=\(clientURL(number))", "ADVERTISE_CLIENT_URLS=\(clientURL(number))",
+          "LISTEN_PEER_URLS=\(peerURL(number))", "INITIAL_ADVERTISE_PEER_URLS=\(peerURL(number))",
+          "INITIAL_CLUSTER=\(cluster.joined(separator: ","))", "HEARTBEAT_INTERVAL=50",
+          "ELECTION_TIMEOUT=500", "BCRYPT_COST=4",
+        ] + (isSecure ? tls : [])
       let file = scratch.path("m\(number).env")
       try scratch.write(Array(settings.map { "ETCD_\($0)\n" }.joined().utf8), to: "m\(number).env")
       let unit = "[Service]\nEnvironmentFile=\(file)\nExecStart=/usr/bin/etcd\n"
       try scratch.write(Array(unit.utf8), to: "units/m\(number).service")
     }
-    try run("chmod +x bin/systemctl; for m in m1 m2 m3; do systemctl start $m; done")
+    try run("chmod +x bin/systemctl; for m in m{1..\(count)}; do systemctl start $m; done")
     try put(1...20)
     try wait("\(control(3)) get x")
   }
 
-  deinit { _ = try? attempt("for m in m1 m2 m3; do systemctl stop $m; done") }
+  deinit { _ = try? attempt("for m in m{1..\(ports.count)}; do systemctl stop $m; done") }
 
-  func clientURL(_ number: Int) -> String { "http://127.0.0.1:\(ports[number - 1])" }
+  func clientURL(_ number: Int) -> String {
+    "http\(isSecure ? "s" : "")://127.0.0.1:\(ports[number - 1])"
+  }
   func peerURL(_ number: Int) -> String { "http://127.0.0.1:\(ports[number - 1] + 1)" }
 
   /// `etcdctl` for a member.
-  func control(_ number: Int) -> String { "etcdctl --endpoints \(clientURL(number))" }
+  func control(_ number: Int) -> String {
+    "etcdctl --endpoints \(clientURL(number))"
+      + (isSecure ? " --cacert ca.pem --cert root.pem --key root.key" : "")
+  }
 
   /// Writes keys through a member.
   func put(_ keys: ClosedRange<Int>, at number: Int = 1, value: String = "v") throws {

@@ -30,6 +30,8 @@ private final class ReplacementTrial {
   private var (sentCount, acknowledged) = (0, Set<[UInt8]>())
   /// Whether the member has lost the log that it had under its old id.
   private var isOldLogGone = false
+  /// Whether the command was killed, so that it can undo nothing.
+  private var isKilled = false
 
   private var network: SimulatedNetwork { host.network }
   private var group: MemberGroup { host.group }
@@ -87,6 +89,7 @@ private final class ReplacementTrial {
   /// Runs the command once; returns whether it has come to its end.
   private func replace() throws -> Bool {
     choices.note("assay member replace --yes")
+    isKilled = false
     let request = Replacement.Request(
       name: nil,
       endpoints: [],
@@ -128,13 +131,14 @@ private final class ReplacementTrial {
     {
       isOldLogGone = true
     }
-    if group.disks[0].hasLostPower { throw SimulatedHost.Killed() }
+    if isKilled || group.disks[0].hasLostPower { throw SimulatedHost.Killed() }
     if sentCount < 60, network.dice.oneIn(6) { write() }
     guard !faults.isEmpty else { return }
     faults[0].steps -= 1
     guard faults[0].steps < 0 else { return }
     let (fault, other) = (faults.removeFirst().fault, choices.int(in: 1...otherIDs.count))
     choices.note("fault: \(fault), m\(other + 1)")
+    isKilled = fault == .killCommand || fault == .cutPower
     switch fault {
     case .killCommand: throw SimulatedHost.Killed()
     case .cutPower:

@@ -1,3 +1,4 @@
+import BackendStore
 import ByteCoding
 import ClientDriver
 import ClientEngine
@@ -47,6 +48,21 @@ final class SimulatedHost: MemberHost {
     group.disks[0].set("/etc/systemd/system/etcd.service", Array(unit.utf8))
   }
 
+  func user() -> (name: String, password: String)? { nil }
+
+  func backup(from url: String, size: Int64) throws -> any ReadableFile {
+    try step {}
+    guard let member = group.members.first(where: { $0?.options.name == url }) ?? nil else {
+      throw Refusal(reason: "\(url) has ended")
+    }
+    let snapshot = try member.beginSnapshot()
+    defer { member.endSnapshot(snapshot) }
+    var (bytes, digest) = ([UInt8](), SHA256())
+    while case let piece = try snapshot.next(), !piece.isEmpty { bytes += piece }
+    digest.update(bytes.rawSpan)
+    return try InMemoryFileSystem(["db": bytes + digest.finalized()]).open("db")
+  }
+
   func sleep(milliseconds: Int) throws {
     try step { network.pass(Int64(milliseconds)) }
   }
@@ -68,7 +84,7 @@ final class SimulatedHost: MemberHost {
   func run(_ command: ShellCommand, in folder: String, seconds: Int) throws {
     choices.note(command.text)
     try step {
-      if command.text == "systemctl start etcd" { isWanted = true }
+      if command.text.hasPrefix("systemctl start ") { isWanted = true }
       guard command.text == "systemctl stop etcd" else { return }
       isWanted = false
       try network.stop(0)

@@ -54,6 +54,16 @@ extension ParsedArguments {
     1_000 * Int64(try integer(.timeout, in: 1...3_600) ?? 10)
   }
 
+  /// The name and the password with which to authenticate; nil without `--user`.
+  func user() throws(UsageError) -> (name: String, password: String)? {
+    guard
+      let parts = text(.user)?.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+    else { return nil }
+    let given = parts.count == 2 ? String(parts[1]) : ThisProcess.environment("ETCDCTL_PASSWORD")
+    guard let given else { throw UsageError("--user needs NAME:PASSWORD, or ETCDCTL_PASSWORD") }
+    return (String(parts[0]), given)
+  }
+
   /// Prepares the connections; from now on, Ctrl-C lets the verb clean up.
   func clientRunner() throws -> ClientRunner {
     let endpoints = all(.endpoints).flatMap {
@@ -66,15 +76,7 @@ extension ParsedArguments {
   func clientRunner(_ endpoints: [String], catchesSignals: Bool) throws -> ClientRunner {
     var options = ClientOptions()
     (options.timeoutMilliseconds, options.requestByteCountMax) = (try timeoutMilliseconds(), .max)
-    if let parts = text(.user)?.split(
-      separator: ":",
-      maxSplits: 1,
-      omittingEmptySubsequences: false
-    ) {
-      let given = parts.count == 2 ? String(parts[1]) : ThisProcess.environment("ETCDCTL_PASSWORD")
-      guard let given else { throw UsageError("--user needs NAME:PASSWORD, or ETCDCTL_PASSWORD") }
-      options.user = (String(parts[0]), given)
-    }
+    options.user = try user()
     guard has(.certificate) == has(.key) else { throw UsageError("--cert and --key go together") }
     var (sockets, tls) = (SocketOptions(), TLSOptions())
     (tls.certificateFile, tls.keyFile) = (text(.certificate), text(.key))

@@ -155,7 +155,7 @@ extension DataDirLayout {
   }
 
   /// Tries only the lock of the database: etcd waits for that one, but fails if its WAL is locked.
-  private func isDatabaseLocked(on files: any WritableFileSystem) throws(FileError) -> Bool {
+  func isDatabaseLocked(on files: any WritableFileSystem) throws(FileError) -> Bool {
     guard let path = lockedDatabase?.path, try files.exists(path),
       try files.status(path).kind == .file
     else { return false }

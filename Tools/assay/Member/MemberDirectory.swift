@@ -21,6 +21,8 @@ struct MemberDirectory {
     var isLearner: Bool
     /// Client URLs of the other members.
     var endpoints: [String]
+    /// Whether the run came to its end; until then, a further run does not begin anew.
+    var isFinished = false
   }
 
   /// The data directory.
@@ -49,6 +51,9 @@ struct MemberDirectory {
     try layout() != nil && files.exists(database)
       && files.status(database).kind == .directory
   }
+
+  /// Returns whether a server has the database open.
+  func isInUse() throws -> Bool { try layout()?.isDatabaseLocked(on: files) == true }
 
   /// Verifies the files that are still in place; nil if there are none.
   func report(progress: any ProgressSink) throws -> TargetReport? {
@@ -107,8 +112,15 @@ struct MemberDirectory {
       name: name,
       peerURLs: peers.compactMap(\.stringValue),
       isLearner: json["isLearner"] == .bool(true),
-      endpoints: endpoints.compactMap(\.stringValue)
+      endpoints: endpoints.compactMap(\.stringValue),
+      // Earlier releases did not note it.
+      isFinished: json["isFinished"] != .bool(false)
     )
+  }
+
+  /// Removes the journal, if there is one.
+  func removeJournal() throws {
+    if try files.exists(journalPath) { try files.remove(journalPath) }
   }
 
   /// Replaces the journal atomically and durably.
@@ -122,6 +134,7 @@ struct MemberDirectory {
     writer.strings("peerURLs", journal.peerURLs)
     writer.field("isLearner", journal.isLearner)
     writer.strings("endpoints", journal.endpoints)
+    writer.field("isFinished", journal.isFinished)
     writer.endObject()
     let new = journalPath + ".new"
     if try files.exists(new) { try files.remove(new) }

@@ -20,11 +20,15 @@ protocol MemberHost: AnyObject {
   /// A monotonic clock, in seconds.
   var seconds: Double { get }
 
+  /// The name and the password of the user; nil without one.
+  func user() throws -> (name: String, password: String)?
   /// Lets time pass.
   func sleep(milliseconds: Int) throws
   /// Makes a call at one URL, and returns etcd's answer or its error.
   func result<Request: RPCRequest>(of request: Request, at url: String, _ options: CallOptions)
     throws -> Result<Request.Response, CallFailure>
+  /// Returns a backup of the member at a URL, whose database has about this size.
+  func backup(from url: String, size: Int64) throws -> any ReadableFile
   /// Runs a shell command; its output goes to a temporary file in `folder`.
   ///
   /// - Throws: ``Refusal`` if it fails, or does not end in time.
@@ -51,6 +55,12 @@ final class ThisHost: MemberHost {
   var machine: Host { .current }
   var progress: any ProgressSink { output.progress }
   var seconds: Double { watch.seconds }
+
+  func user() throws -> (name: String, password: String)? { try arguments.user() }
+
+  func backup(from url: String, size: Int64) throws -> any ReadableFile {
+    try SnapshotStream(url, arguments, progress).backup(size: size)
+  }
 
   func sleep(milliseconds: Int) { SystemThread.sleep(milliseconds: UInt32(milliseconds)) }
 

@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import Deployments
 internal import Environment
+internal import SystemIO
 internal import Unpacking
 
 extension Command {
@@ -12,13 +13,18 @@ extension Command {
     "replace",
     "replaces a member of a running cluster",
     discussion: """
-      Run it on the host of the member. It first proves that all other voters answer, are a
-      quorum without this member, and have what its files hold. Then it shows its plan, and
-      changes nothing without --yes.
+      Run it on the host of the member. It first checks that all other voters answer, are a
+      quorum without this member, agree with each other, and have what its files hold. For that it
+      fetches a snapshot from the leader into TMPDIR. Then it shows its plan, and changes nothing
+      without --yes. If the others have just been started, give them time with --timeout.
 
       It stops etcd, removes the member, sets its files aside, adds a learner, changes the flags,
-      starts etcd, waits until the learner has caught up, promotes it, and compares the hashes.
-      If it is interrupted, run the same command again: it goes on where it was.
+      starts etcd, compares the keys of the learner with those of the others, and promotes it.
+      If it fails before the removal, it starts again what it has stopped. If it is interrupted
+      or fails later, run the same command again: it goes on where it was.
+
+      ETCDCTL_USER, _PASSWORD, _CACERT, _CERT, _KEY, _INSECURE_SKIP_TLS_VERIFY and _ENDPOINTS
+      count where an option is not given.
 
       The deployment gives DIR, the certificates, the flags and the supervisor. Where it does not
       show what starts etcd, stop etcd yourself and give --no-start. The member is then added as
@@ -89,15 +95,12 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   if log == nil, deployment?.unresolved.contains("wal-dir") == true {
     throw UsageError("the WAL is not found; give --wal-dir")
   }
-  var connection = arguments
-  for (option, path) in deployment?.certificates ?? [] {
-    guard let known = Option.connection.first(where: { $0.name == option }) else { continue }
-    if !arguments.has(known) { connection.append(path, to: known) }
-  }
+  let connection = connection(arguments, deployment)
   let request = Replacement.Request(
     name: arguments.text(memberName),
     peerURLs: try arguments.text(peerURLs).map(checkedPeerURLs),
     endpoints: arguments.text(endpoints)?.split(separator: ",").map(String.init) ?? [],
+    lastEndpoints: variable(of: endpoints)?.split(separator: ",").map(String.init) ?? [],
     startsServer: !arguments.has(noStart),
     acceptsLoss: arguments.has(.acceptRepairLoss),
     proofSeconds: Int(try arguments.timeoutMilliseconds() / 1_000),
@@ -117,6 +120,27 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
     output.remark("assay member replace: \(refusal.reason)")
     return .errorsFound
   }
+}
+
+/// Returns the variable that `etcdctl` takes for an option; nil if it is not set, or empty.
+private func variable(of option: Option) -> String? {
+  let name = String(option.name.uppercased().map { $0 == "-" ? "_" : $0 })
+  return ThisProcess.environment("ETCDCTL_" + name).flatMap { $0.isEmpty ? nil : $0 }
+}
+
+/// Fills the options for connections from the variables of `etcdctl`, and then from the deployment.
+private func connection(_ arguments: ParsedArguments, _ deployment: Deployment?) -> ParsedArguments
+{
+  var connection = arguments
+  // `etcdctl` has no --timeout.
+  for option in Option.connection where !arguments.has(option) && option.name != "timeout" {
+    let value = variable(of: option) ?? deployment?.certificates.first { $0.0 == option.name }?.1
+    guard let value else { continue }
+    if option.placeholder != nil || ["1", "t", "true"].contains(value.lowercased()) {
+      connection.append(value, to: option)
+    }
+  }
+  return connection
 }
 
 /// Parses a comma-separated list of peer URLs; throws if a URL is invalid.

@@ -11,6 +11,8 @@ internal import WALFormat
 /// A run trusts the journal only for names and ids. What is left to do follows from the member list
 /// and the directory, so a run may be killed between any two steps.
 ///
+/// ``MemberRemoval`` and ``MemberJoin`` take the steps.
+///
 /// > Source: etcd's operations guide, "Runtime reconfiguration"; etcd's design of the learner.
 final class Replacement {
   /// What the operator has asked for.
@@ -21,6 +23,8 @@ final class Replacement {
     var peerURLs: [String]?
     /// Client URLs of the other members; empty to take them from there too.
     var endpoints: [String]
+    /// Client URLs that are tried after those from there; they may be of this member.
+    var lastEndpoints: [String] = []
     /// Whether etcd is started too.
     var startsServer: Bool
     /// Whether the files may hold what the others lack.
@@ -35,17 +39,19 @@ final class Replacement {
   let request: Request
   let cluster: RunningCluster
   let host: any MemberHost
-  /// How etcd is started, as of the last step.
-  var deployment: Deployment?
+  let service: MemberService
   /// The member and its ids.
   var journal: MemberDirectory.Journal
   /// Whether an earlier run has added the new member.
   private(set) var isAdded = false
-  /// All members, if the new one is the second voter: nobody can list them until it runs.
-  var membersWithoutQuorum: [ClusterMember]?
-  private let holdings: MemberHoldings
+  private let old: OldMember
+  /// Compares the files with the cluster.
+  private lazy var losses = LossCheck(name: journal.name, cluster, request)
   /// Whether the cluster lacks the member of the files, and no earlier run has removed it.
   private let wasDropped: Bool
+  /// Whether `--force-new-cluster` may have done that.
+  private let mayBeForced: Bool
+  private var deployment: Deployment? { service.deployment }
 
   /// Reads the files, and finds the member in the running cluster.
   init(
@@ -54,38 +60,39 @@ final class Replacement {
     _ request: Request,
     on host: any MemberHost
   ) throws {
-    (self.directory, self.deployment) = (directory, deployment)
-    (self.request, self.host) = (request, host)
-    let holdings = try MemberHoldings(directory, progress: host.progress)
+    (self.directory, self.request, self.host) = (directory, request, host)
+    service = MemberService(deployment, directory, seconds: request.waitSeconds, on: host)
+    let old = try OldMember(directory, progress: host.progress)
     let earlier = try directory.journal()
-    let peers = holdings.others.compactMap(\.peerURLs?.first) + (deployment?.otherPeerURLs ?? [])
+    let peers = old.others.compactMap(\.peerURLs?.first) + (deployment?.otherPeerURLs ?? [])
     let known =
-      (earlier?.endpoints ?? []) + holdings.others.flatMap(\.clientURLs)
-      + peers.compactMap { deployment?.clientURL(besides: $0) }
+      (earlier?.endpoints ?? []) + old.others.flatMap(\.clientURLs)
+      + peers.compactMap { deployment?.clientURL(besides: $0) } + request.lastEndpoints
     guard !(request.endpoints + known).isEmpty else {
       throw UsageError("no client URL of another member is known; give --endpoints")
     }
     // The id in a journal outlives a later restore, so it counts only while the files have none.
     let cluster = RunningCluster(
-      id: holdings.ids?.clusterID ?? earlier?.clusterID,
+      id: old.ids?.clusterID ?? earlier?.clusterID,
       endpoints: request.endpoints.isEmpty ? known : request.endpoints,
       from: host
     )
-    (self.holdings, self.cluster) = (holdings, cluster)
+    (self.old, self.cluster) = (old, cluster)
     let members = try Self.withoutChange {
       try Refusal.repeating(seconds: request.proofSeconds, on: host, cluster.members)
     }
-    let name = request.name ?? deployment?["name"] ?? holdings.owner?.name ?? earlier?.name
-    let urls = deployment?.peerURLs ?? holdings.owner?.peerURLs ?? earlier?.peerURLs
+    let name = request.name ?? deployment?["name"] ?? old.owner?.name ?? earlier?.name
+    let urls = deployment?.peerURLs ?? old.owner?.peerURLs ?? earlier?.peerURLs
     let seat = try Self.seat(
       in: members,
-      id: holdings.ids?.nodeID,
+      id: old.ids?.nodeID,
       name: name,
       peerURLs: urls ?? request.peerURLs
     )
-    let id = holdings.ids?.nodeID
+    let id = old.ids?.nodeID
     wasDropped =
       id != nil && !members.contains { $0.id == id } && (earlier == nil || earlier?.newID == id)
+    mayBeForced = (wasDropped || seat == nil && earlier == nil) && !old.knowsRemoval
     try Self.requireCurrentURLs(in: deployment, of: seat)
     let knownURLs = deployment?.peerURLs ?? seat?.peerURLs ?? urls
     if let given = request.peerURLs, let knownURLs, Set(given) != Set(knownURLs) {
@@ -98,7 +105,7 @@ final class Replacement {
     else {
       throw Refusal(
         reason: "the files do not tell which member this is; give "
-          + (holdings.lacksLog ? "--wal-dir if etcd runs with it, or else " : "")
+          + (old.lacksLog ? "--wal-dir if etcd runs with it, or else " : "")
           + (name == nil ? "--name" : "--peer-urls") + " or --deployment"
       )
     }
@@ -107,7 +114,7 @@ final class Replacement {
       oldID: seat?.id ?? 0,
       name: name,
       peerURLs: peerURLs,
-      isLearner: seat?.isLearner ?? earlier?.isLearner ?? holdings.owner?.isLearner ?? false,
+      isLearner: seat?.isLearner ?? earlier?.isLearner ?? old.owner?.isLearner ?? false,
       endpoints: members.filter { $0.id != seat?.id }.flatMap(\.clientURLs)
     )
     if let seat, let earlier, earlier.clusterID == cluster.id { try resume(earlier, at: seat) }
@@ -118,7 +125,10 @@ final class Replacement {
     // The answer to the addition can have been lost, and the journal then lacks the new id.
     let isUnnoted = try seat.id != earlier.oldID && seat.name.isEmpty && directory.isSetAside()
     isAdded = seat.id == earlier.newID || isUnnoted
-    if isAdded { (journal.oldID, journal.newID) = (earlier.oldID, seat.id) }
+    if isAdded {
+      (journal.oldID, journal.newID) = (earlier.oldID, seat.id)
+      journal.isFinished = earlier.isFinished && !isUnnoted
+    }
     // A learner may have been promoted since.
     if isAdded || seat.id == earlier.oldID {
       journal.isLearner = earlier.isLearner && seat.isLearner
@@ -177,7 +187,7 @@ final class Replacement {
 
   /// Proves that the member may be replaced, and prints the steps; false if none is left.
   func showPlan() throws -> Bool {
-    if isAdded, try isFinished() { return false }
+    if journal.isFinished, try isSound() { return false }
     if let deployment {
       try deployment.requireServerURL(on: host.files)
       let changes = deployment.changes(toJoin: initialCluster(of: []))
@@ -185,19 +195,20 @@ final class Replacement {
     }
     if !isAdded { try directory.requireMovable(asWhole: deployment?.product != nil) }
     let name = shown(journal.name)
-    if holdings.lacksLog, directory.log == nil, deployment == nil {
+    if old.lacksLog, directory.log == nil, deployment == nil {
       host.tell(
         "\(shown(directory.root)) has no WAL; if etcd runs with --wal-dir, give that, or the old WAL "
           + "stays and etcd does not start"
       )
     }
     if isAdded {
-      if hasOldLog { _ = try Self.withoutChange { try prove(holdings) } }
+      if hasOldLog { _ = try Self.withoutChange { try prove(old) } }
       host.tell(
         "an earlier run has added \(name) as \(hexadecimal(journal.newID)); what is left:"
       )
     } else {
-      for line in try Self.withoutChange({ try prove(holdings) }) { host.tell(line) }
+      let proof = try Self.withoutChange { try prove(old) }
+      for line in proof.cluster + proof.files { host.tell(line) }
     }
     if wasDropped, journal.oldID != 0, !isAdded {
       host.tell(
@@ -209,30 +220,56 @@ final class Replacement {
     return true
   }
 
-  /// Returns whether an earlier run came to its end, and the member is still sound.
-  ///
-  /// A member that has failed since then is replaced once more.
-  private func isFinished() throws -> Bool {
-    let members = try Refusal.repeating(seconds: request.proofSeconds, on: host, cluster.members)
-    guard let new = members.first(where: { $0.id == journal.newID }), !new.name.isEmpty,
-      new.isLearner == journal.isLearner
-    else { return false }
-    if let url = try cluster.find(new, at: ownURLs(new))?.url, try hashesDiffer(at: url) == nil {
-      host.tell(
-        "\(shown(journal.name)) has been replaced, and runs; to replace it once more, stop it first"
-      )
-      return true
+  /// Carries out what is left of the plan.
+  func carryOut() throws {
+    journal.isFinished = false
+    try Self.withoutChange {
+      try HostCheck(directory, deployment).requireRights(toMove: !isAdded || hasOldLog)
     }
-    (isAdded, journal.oldID, journal.newID) = (false, new.id, 0)
-    return false
+    if !isAdded { try MemberRemoval(self).run() }
+    do {
+      try MemberJoin(self).run()
+    } catch let refusal as Refusal {
+      throw Refusal(reason: refusal.reason + ". The same command goes on from here")
+    }
   }
 
-  /// Whether an earlier run has left the log of the removed member, because it did not know where.
-  var hasOldLog: Bool { isAdded && holdings.ids?.nodeID == journal.oldID }
+  /// Returns whether the member that an earlier run has added to its end runs, and has the same keys.
+  ///
+  /// A member that has failed since then is replaced once more.
+  private func isSound() throws -> Bool {
+    try Refusal.repeating(seconds: request.proofSeconds, on: host) {
+      let members = try cluster.members()
+      guard let new = members.first(where: { $0.id == journal.newID }), !new.name.isEmpty,
+        new.isLearner == journal.isLearner
+      else { return false }
+      if case .success(let found) = try find(new),
+        case .same(let line) = try comparison.of(
+          found,
+          with: try cluster.reach(otherVoters(members))
+        )
+      {
+        host.tell(line)
+        host.tell(
+          "\(shown(journal.name)) has been replaced, and runs; to replace it once more, stop it first"
+        )
+        return true
+      }
+      (isAdded, journal.oldID, journal.newID) = (false, new.id, 0)
+      return false
+    }
+  }
 
-  /// Returns the URLs at which this member may answer.
-  func ownURLs(_ member: ClusterMember) -> [String] {
-    (deployment?.clientURLs ?? []) + member.clientURLs
+  /// Compares the keys of running members.
+  var comparison: LiveComparison { LiveComparison(cluster, seconds: request.waitSeconds) }
+
+  /// Whether an earlier run has left the log of the removed member, because it did not know where.
+  var hasOldLog: Bool { isAdded && old.ids?.nodeID == journal.oldID }
+
+  /// Returns where the old or the new member answers on this host, or why it does not.
+  func find(_ member: ClusterMember) throws -> Result<RunningMember, Refusal> {
+    let urls = (deployment?.clientURLs ?? []) + member.clientURLs
+    return try cluster.find(member, at: urls, as: try cluster.guest())
   }
 
   /// Returns the voters besides the old and the new member.
@@ -248,47 +285,32 @@ final class Replacement {
       + journal.peerURLs.map { "\(journal.name)=\($0)" }).joined(separator: ",")
   }
 
-  /// Throws unless the others can do without the member and its files; returns what was shown.
-  @discardableResult
-  func prove(_ holdings: MemberHoldings) throws -> [String] {
-    try Refusal.repeating(seconds: request.proofSeconds, on: host) {
+  /// Throws unless the others can do without the member and its files; returns what was shown of both.
+  func prove(_ old: OldMember) throws -> (cluster: [String], files: [String]) {
+    let name = shown(journal.name)
+    let (others, agreement) = try Refusal.repeating(seconds: request.proofSeconds, on: host) {
       let members = try cluster.members()
-      let (others, name) = (otherVoters(members), shown(journal.name))
-      let voterCount = members.count { !$0.isLearner }
-      guard others.count > voterCount / 2 else {
+      let (voters, voterCount) = (otherVoters(members), members.count { !$0.isLearner })
+      guard voters.count > voterCount / 2 else {
         throw Refusal(
-          reason: "without \(name), \(others.count) of \(voterCount) voters are no quorum; "
+          reason: "without \(name), \(voters.count) of \(voterCount) voters are no quorum; "
             + "`assay verify` says what helps instead"
         )
       }
-      let urls = try cluster.reach(others)
-      let keys: String
-      switch try holdings.compare(with: urls[0], in: cluster) {
-      case .excess(let excess) where !request.acceptsLoss:
-        throw Refusal(
-          reason: "the files of \(name) have data that the cluster lacks: \(excess). Verify them "
-            + "together with a backup of the others, or give --accept-loss"
-        )
-      case .excess(let excess): keys = "LOSES data of \(name): \(excess)"
-      case .held(0, _, _): keys = "they have all keys that are found in the files of \(name)"
-      case .held(let hiddenCount, let count, let goneKey):
-        // --force-new-cluster removes the other members, with the writes that only they had.
-        let doubt = (wasDropped ? goneKey : nil).map {
-          "; if they were started with --force-new-cluster, they may never have had \(printable($0))"
-        }
-        keys =
-          "they have compacted past \(hiddenCount) of the \(count) newest changes in the files of "
-          + "\(name), so these are not compared" + (doubt ?? "")
-      }
-      let isSecond = others.count == 1 && !request.startsServer && !journal.isLearner
-      return [
-        "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
-          + listed(others.map(\.title)),
-        keys,
-      ]
-        + (isSecond
-          ? ["as the second voter, it is needed for a quorum: start it right afterwards"] : [])
+      let others = try cluster.reach(voters)
+      return (others, try comparison.requireAgreement(of: others))
     }
+    if !isAdded {
+      try HostCheck(directory, deployment).requireRoom(for: others.map(\.status.dbSize).max() ?? 0)
+    }
+    let leader = others.first(where: \.isLeader) ?? others[0]
+    let kept = try losses.check(old, against: leader, mayBeForced: mayBeForced)
+    let isSecond = others.count == 1 && !request.startsServer && !journal.isLearner
+    let quorum =
+      "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
+      + listed(others.map(\.member.title))
+    let second = "as the second voter, it is needed for a quorum: start it right afterwards"
+    return ([quorum] + agreement + (isSecond ? [second] : []), kept)
   }
 
   /// The steps as the operator reads them.
@@ -298,7 +320,7 @@ final class Replacement {
     var steps = [stop.isEmpty ? "checks that etcd has ended" : "stops etcd: \(stop)"]
     if journal.oldID != 0 { steps.append("removes \(name), \(hexadecimal(journal.oldID))") }
     steps.append("sets the files in \(root) aside")
-    let start = request.startsServer ? deployment?.supervisor?.start.text : nil
+    let start = request.startsServer ? service.startCommand?.text : nil
     if let product = deployment?.product {
       return steps + (start.map { ["starts \(product.title), which adds its member: \($0)"] } ?? [])
     }
@@ -314,7 +336,7 @@ final class Replacement {
     }
     guard let start else { return steps }
     return steps + [
-      "starts etcd: \(start)", "waits for the learner, promotes it, and compares the hashes",
+      "starts etcd: \(start)", "waits for the learner, compares its keys, and promotes it",
     ]
   }
 }

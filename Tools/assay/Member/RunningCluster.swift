@@ -67,9 +67,18 @@ final class RunningCluster {
     switch try host.result(of: request, at: url, options) {
     case .success(let response): return response
     case .failure(let failure):
+      // Up to 3.5, the calls of the maintenance API fail with the code `Unknown`.
       let codes: [StatusCode] = [.permissionDenied, .unauthenticated, .invalidArgument]
-      let isDenied = codes.contains(failure.error.code) || failure.needsNewToken
-      let advice = isDenied ? "; give --user root with its password, or its certificate" : ""
+      let isRefused =
+        codes.contains(failure.error.code) || failure.needsNewToken
+        || failure.error.message.hasSuffix("permission denied")
+      // A member that is catching up may not know the token yet.
+      let isDenied = isRefused && options.caller == .client
+      let advice =
+        isDenied
+        ? "; give --user root with its password, or its certificate"
+        : failure.error.code == .dataLoss
+          ? "; stop the corrupt member, and run `etcdctl alarm disarm`" : ""
       let reason = "\(shown(url)): \(shown(failure.error.message))\(advice)"
       throw Refusal(reason: reason, isTemporary: !isDenied)
     }
@@ -113,71 +122,87 @@ final class RunningCluster {
     )
   }
 
-  /// Returns the status of whatever answers at a URL; nil if nothing does.
-  func status(at url: String) throws -> StatusResponse? {
-    do {
-      let status = try call(StatusRequest(), at: url, Self.probe)
-      answered[url] = status.header?.memberID
-      return status
-    } catch let refusal as Refusal where refusal.isTemporary {
-      return nil
+  /// Returns who calls the member that is replaced, once ``members()`` has found a voter.
+  ///
+  /// A learner authenticates nobody, but accepts the token of a voter. That must be a new one: a
+  /// simple token is known only where its entry was applied, and is in no snapshot.
+  ///
+  /// > Source: `isRPCSupportedForLearner` in `server/etcdserver/api/v3rpc/util.go`, in etcd.
+  func guest() throws -> CallOptions.Caller {
+    guard let user = try host.user() else { return .token(nil) }
+    let login = AuthenticateRequest.with { ($0.name, $0.password) = user }
+    switch try host.result(of: login, at: endpoints[0], CallOptions(as: .token(nil))) {
+    case .success(let answer): return .token(answer.token)
+    case .failure(let failure) where failure.error.code == .failedPrecondition: return .token(nil)
+    case .failure(let failure):
+      throw Refusal(
+        reason: "\(shown(endpoints[0])): \(shown(failure.error.message))",
+        isTemporary: true
+      )
     }
   }
 
-  /// Returns where a member answers, and its status; nil if it does not.
-  func find(_ member: ClusterMember, at urls: [String]) throws -> (
-    url: String, status: StatusResponse
-  )? {
-    var tried: Set<String> = []
+  /// Returns the status of whatever answers at a URL, or why nothing does.
+  func status(at url: String, as caller: CallOptions.Caller = .client) throws
+    -> Result<StatusResponse, Refusal>
+  {
+    do {
+      let status = try call(StatusRequest(), at: url, CallOptions(Self.probe.timeLimit, as: caller))
+      answered[url] = status.header?.memberID
+      return .success(status)
+    } catch let refusal as Refusal where refusal.isTemporary {
+      return .failure(refusal)
+    }
+  }
+
+  /// Returns where a member answers, or the errors at the URLs that were tried.
+  func find(_ member: ClusterMember, at urls: [String], as caller: CallOptions.Caller = .client)
+    throws -> Result<RunningMember, Refusal>
+  {
+    var (tried, reasons) = (Set<String>(), [String]())
     for url in urls.filter({ answered[$0] == member.id }) + urls where tried.insert(url).inserted {
-      guard let status = try status(at: url) else { continue }
-      if status.header?.memberID == member.id, status.header?.clusterID == id {
-        return (url, status)
+      switch try status(at: url, as: caller) {
+      case .success(let status)
+      where status.header?.memberID == member.id && status.header?.clusterID == id:
+        return .success(RunningMember(member: member, url: url, status: status, caller: caller))
+      case .success: continue
+      case .failure(let refusal): reasons.append(refusal.reason)
       }
     }
-    return nil
+    let errors = reasons.isEmpty ? "" : " (\(reasons.joined(separator: "; ")))"
+    return .failure(Refusal(reason: "\(member.title) does not answer\(errors)", isTemporary: true))
   }
 
-  /// Returns the URL of each of some voters, once it has applied all that is committed.
-  func reach(_ voters: [ClusterMember]) throws -> [String] {
+  /// Returns each of some voters, once it has applied all that is committed.
+  func reach(_ voters: [ClusterMember]) throws -> [RunningMember] {
     try voters.map { voter in
-      guard let url = try find(voter, at: endpoints + voter.clientURLs)?.url else {
-        throw Refusal(
-          reason: "\(voter.title) does not answer, and etcd adds no member while another is down; "
-            + "start it, name its URL in --endpoints, or remove it from the cluster",
+      let urls = endpoints.filter(voter.clientURLs.contains) + endpoints + voter.clientURLs
+      let found = try find(voter, at: urls).mapError { refusal in
+        Refusal(
+          reason: refusal.reason + ", and etcd adds no member while another is down; start it, "
+            + "name its URL in --endpoints, or remove it from the cluster",
           isTemporary: true
         )
-      }
-      try catchUp(at: url)
-      return url
+      }.get()
+      try catchUp(at: found.url)
+      return found
     }
   }
+}
 
-  /// Compares the hash of the keys at one URL with those of the voters that run the same release.
-  ///
-  /// - Returns: The revision, the number of members that were compared, and those that differ.
-  func compareHashes(at url: String, with voters: [ClusterMember], seconds: Int) throws
-    -> (revision: Int64, count: Int, differing: [ClusterMember])
-  {
-    let limit = CallOptions(.milliseconds(Int64(seconds) * 1_000))
-    try catchUp(at: url)
-    let version = try call(StatusRequest(), at: url).version
-    let own = try call(HashKVRequest(), at: url, limit)
-    let revision = own.header?.revision ?? 0
-    // Older releases refuse to hash at the revision of the last compaction, unless it is given as 0.
-    let request = HashKVRequest.with { $0.revision = revision > own.compactRevision ? revision : 0 }
-    var (count, differing) = (0, [ClusterMember]())
-    for (voter, url) in zip(voters, try reach(voters)) {
-      guard try call(StatusRequest(), at: url).version == version else { continue }
-      let other = try call(request, at: url, limit)
-      guard other.compactRevision == own.compactRevision,
-        request.revision > 0 || other.header?.revision == revision
-      else { throw Refusal(reason: "\(voter.title) is at another compaction", isTemporary: true) }
-      count += 1
-      if other.hash != own.hash { differing.append(voter) }
-    }
-    return (revision, count, differing)
-  }
+/// A member that has answered.
+struct RunningMember {
+  /// What the cluster knows of it.
+  let member: ClusterMember
+  /// Where it has answered.
+  let url: String
+  /// Its answer.
+  let status: StatusResponse
+  /// Whom it has answered.
+  let caller: CallOptions.Caller
+
+  /// Whether it took itself for the leader.
+  var isLeader: Bool { status.leader == member.id }
 }
 
 extension ClusterMember {

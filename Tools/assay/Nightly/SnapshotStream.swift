@@ -44,12 +44,20 @@ struct SnapshotStream {
       throw error("it is member \(other), but \(shown(path)) belongs to \(hexadecimal(own))")
     }
     try frozenFiles.freeze(layout, progress: progress) {
-      try receive(from: client, byteCount: Int(clamping: min(max(status.dbSize, 0), 1 << 50)))
+      try receive(from: client, size: status.dbSize, keepsDigest: false)
     }
   }
 
-  /// Returns the database without the SHA-256 that follows it.
-  private func receive(from client: ClientCore, byteCount: Int) throws -> any ReadableFile {
+  /// Returns the backup of a database of about this size, in a temporary file.
+  func backup(size: Int64) throws -> any ReadableFile {
+    try receive(from: runner.connect(count: 1)[0], size: size, keepsDigest: true)
+  }
+
+  /// Returns the database, with or without the SHA-256 that follows it.
+  private func receive(from client: ClientCore, size: Int64, keepsDigest: Bool) throws
+    -> any ReadableFile
+  {
+    let byteCount = Int(clamping: min(max(size, 0), 1 << 50))
     let scratch = try AnonymousFile()
     try scratch.requireRoom(for: byteCount)
     progress.begin("snapshot", totalByteCount: byteCount)
@@ -80,7 +88,7 @@ struct SnapshotStream {
     try ending?.get()
     let audit = try BackupAudit(try scratch.finish(byteCount: offset), progress: progress)
     guard audit.verdict == .sealed else { throw error("the snapshot does not match its SHA-256") }
-    return try scratch.finish(byteCount: audit.databaseByteCount)
+    return try scratch.finish(byteCount: keepsDigest ? offset : audit.databaseByteCount)
   }
 
   private func error(_ text: String) -> UnreadableInput { UnreadableInput("\(endpoint): \(text)") }

@@ -1,0 +1,72 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Deployments
+internal import Environment
+
+/// Stops and starts the etcd of one data directory through its supervisor.
+final class MemberService {
+  /// How etcd is started, as of the last command; nil if the operator does that.
+  private(set) var deployment: Deployment?
+  private let directory: MemberDirectory
+  private let seconds: Int
+  private let host: any MemberHost
+
+  /// Creates the service; one command may take this many seconds.
+  init(
+    _ deployment: Deployment?,
+    _ directory: MemberDirectory,
+    seconds: Int,
+    on host: any MemberHost
+  ) {
+    (self.deployment, self.directory) = (deployment, directory)
+    (self.seconds, self.host) = (seconds, host)
+  }
+
+  /// Whether the manifest lies where a kubelet runs it.
+  var isLiveManifest: Bool {
+    if case .kubelet(_, _, isLive: true) = deployment?.supervisor { true } else { false }
+  }
+
+  /// The command that starts etcd, and does not wait for it; nil if none is known.
+  ///
+  /// With `Type=notify`, `systemctl start` would end only once etcd has joined a quorum.
+  var startCommand: ShellCommand? {
+    guard let supervisor = deployment?.supervisor else { return nil }
+    guard case .systemd = supervisor else { return supervisor.start }
+    return supervisor.start.adding(["--no-block"])
+  }
+
+  /// Stops etcd, and waits for its end.
+  func stop() throws {
+    for command in deployment?.stopCommands ?? [] { try run(command) }
+    let seconds = deployment?.supervisor == nil ? 0 : seconds
+    guard try directory.layout()?.waitUntilStopped(seconds: seconds, on: host) != false else {
+      throw Refusal(
+        reason: "a server has \(shown(directory.root)) open; stop etcd, and whatever restarts it"
+      )
+    }
+    host.tell("etcd is stopped")
+  }
+
+  /// Has the supervisor start etcd; returns whether there was a command to run.
+  func start() throws -> Bool {
+    guard let startCommand, !isLiveManifest else { return false }
+    try run(startCommand)
+    return true
+  }
+
+  /// Changes flags of the stopped server.
+  func change(_ changes: [FlagChange]) throws {
+    guard let deployment else { return }
+    try deployment.write(try deployment.texts(setting: changes, on: host.files), on: host)
+    if let reload = deployment.supervisor?.reload { try run(reload) }
+  }
+
+  /// Runs a command, and reads the deployment again, whose manifest may have moved.
+  private func run(_ command: ShellCommand) throws {
+    try host.run(command, in: directory.root, seconds: seconds)
+    deployment = try deployment.map {
+      try Deployment($0.path, unit: $0.unit, host: host.machine, on: host.files)
+    }
+  }
+}
