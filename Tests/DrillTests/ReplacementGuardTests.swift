@@ -5,10 +5,10 @@ import ToolDriver
 
 private let environment = ProcessInfo.processInfo.environment
 private let peers = environment["ASSAY_PEERS"]
-/// The folders of all releases in the lab; otherwise the last one.
-private let releases = ["ASSAY_ETCD_3_4", "ASSAY_ETCD_3_5", "ASSAY_ETCD_OTHERS"]
+/// The folders of all releases in the lab; otherwise only that of 3.5.
+private let releases = ["ASSAY_ETCD_3_5", "ASSAY_ETCD_3_4", "ASSAY_ETCD_OTHERS"]
   .flatMap { environment[$0]?.split(separator: ":").map(String.init) ?? [] }
-  .suffix(peers == "lab" ? .max : 1)
+  .prefix(peers == "lab" ? .max : 1)
 private let canMount = (try? Tool.shell("unshare --mount mount -t tmpfs small /mnt").status) == 0
 
 /// What `assay member replace` checks before it acts, with real etcd.
@@ -91,6 +91,18 @@ struct ReplacementGuardTests {
     ] {
       try cluster.run("\(cluster.control(1)) \(words)")
     }
+    // After a restore, a new member gets a snapshot, which has no tokens.
+    let urls = (1...3).map { "m\($0)=\(cluster.peerURL($0))" }.joined(separator: ",")
+    try cluster.run(
+      """
+      \(cluster.control(1)) --user root:pw snapshot save b.db || exit
+      for m in m1 m2 m3; do systemctl stop $m; done
+      for m in m1 m2 m3; do
+        rm -r $m && assay snap restore b.db --data-dir $m --name $m --initial-cluster \(urls) &&
+          systemctl start $m || exit
+      done
+      """
+    )
     try lead(2, of: cluster, user: " --user root:pw")
     let list = "\(cluster.control(1)) --user root:pw member list"
     let before = try cluster.run(list)
@@ -101,7 +113,7 @@ struct ReplacementGuardTests {
       "ETCDCTL_USER=root ETCDCTL_PASSWORD=pw \(Self.replace(3)) --endpoints "
         + "\(cluster.clientURL(1)),\(cluster.clientURL(2))"
     )
-    let after = try cluster.wait("\(cluster.control(1)) --user root:pw get x && \(list)")
+    let after = try cluster.wait("\(cluster.control(3)) --user root:pw get x && \(list)")
     #expect(after != before && after.matches(of: /, started, .*false/).count == 3, "\(after)")
   }
 

@@ -37,7 +37,15 @@ final class LossCheck {
       return ["\(name) runs, so its files are compared with the others after it has stopped"]
     }
     guard old.progress != checked else { return [] }
-    let lines = try compare(old, with: other, mayBeForced: mayBeForced)
+    let failure = "the files of \(name) cannot be compared with \(other.member.title): "
+    let lines: [String]
+    do {
+      lines = try compare(old, with: other, mayBeForced: mayBeForced)
+    } catch let error as FileError {
+      lines = try accept(failure + error.message + ". Mend that")
+    } catch let error as UnreadableInput {
+      lines = try accept(failure + error.message + ". Try again")
+    }
     checked = old.progress
     return lines
   }
@@ -49,13 +57,7 @@ final class LossCheck {
       let own = try witnesses(report, on: SectorSkippingFileSystem(old.directory.files))
     else { return ["\(name) has no database or WAL to compare with the others"] }
     let title = other.member.title
-    let others: ReplacementProof.Others
-    do {
-      others = try backup(of: other, mayBeForced: mayBeForced)
-    } catch let error as FileError {
-      return try accept("the files of \(name) cannot be compared with \(title): \(error.message)")
-    }
-    let proof = try ReplacementProof(of: own, by: others)
+    let proof = try ReplacementProof(of: own, by: try backup(of: other, mayBeForced: mayBeForced))
     guard !proof.isBackupDamaged else {
       return try accept(
         "the database of \(title) has errors, and the new member would copy them; verify all "

@@ -89,9 +89,8 @@ struct MemberDirectory {
     return [old.member, old.log].compactMap { $0?.oldPath }
   }
 
-  /// Lets etcd start on the empty directory.
+  /// Lets etcd start on the directory whose files are set aside.
   func allowStart() throws {
-    guard try isSetAside() else { return }
     try files.remove(database)
     try files.syncDirectory(database.parentDirectory)
   }

@@ -14,6 +14,7 @@ final class MemberJoin {
   private let replacement: Replacement
   /// All members, if the new one is the second voter: nobody can list them until it runs.
   private var membersWithoutQuorum: [ClusterMember]?
+  private var hasRestarted = false
   private var cluster: RunningCluster { replacement.cluster }
   private var directory: MemberDirectory { replacement.directory }
   private var service: MemberService { replacement.service }
@@ -170,8 +171,10 @@ final class MemberJoin {
   }
 
   private func start() throws {
-    try directory.allowStart()
-    host.tell("allowed etcd to start on the empty directory")
+    if try directory.isSetAside() {
+      try directory.allowStart()
+      host.tell("allowed etcd to start on the empty directory")
+    }
     if try service.start() { host.tell("started etcd") }
   }
 
@@ -201,7 +204,7 @@ final class MemberJoin {
     try repeating {
       let (new, voters) = (try findNew(), try otherVoters())
       if !voters.isEmpty { _ = try replacement.comparison.requireAgreement(of: voters) }
-      switch try replacement.comparison.of(new, with: voters) {
+      switch try compare(new, with: voters) {
       case .same(let line): host.tell(line)
       case .different(let line):
         throw Refusal(
@@ -210,6 +213,27 @@ final class MemberJoin {
         )
       }
       return new
+    }
+  }
+
+  /// Restarts a learner once if it refuses a new token.
+  ///
+  /// After it has got a snapshot, etcd 3.5.0 to 3.5.4 accepts no simple token until its next start.
+  ///
+  /// > Source: `Recover` in `server/auth/store.go`, in etcd.
+  private func compare(_ new: RunningMember, with voters: [RunningMember]) throws
+    -> LiveComparison.Outcome
+  {
+    do {
+      return try replacement.comparison.of(new, with: voters)
+    } catch let refusal as Refusal where refusal.isOfToken && !hasRestarted {
+      let cause = "\(name) accepts no token, as etcd before 3.5.5 does after a snapshot"
+      guard request.startsServer else { throw Refusal(reason: "\(cause); restart it") }
+      hasRestarted = true
+      host.tell("\(cause); restarting it")
+      try service.stop()
+      try start()
+      throw refusal
     }
   }
 

@@ -11,6 +11,8 @@ struct Refusal: Error {
   var reason: String
   /// Whether the same step may succeed a moment later.
   var isTemporary = false
+  /// Whether a member does not know a token that another one has just given out.
+  var isOfToken = false
 
   /// Repeats a step while it is refused for the moment, and tells the operator what it waits for.
   static func repeating<Value>(
@@ -80,7 +82,8 @@ final class RunningCluster {
         : failure.error.code == .dataLoss
           ? "; stop the corrupt member, and run `etcdctl alarm disarm`" : ""
       let reason = "\(shown(url)): \(shown(failure.error.message))\(advice)"
-      throw Refusal(reason: reason, isTemporary: !isDenied)
+      let isOfToken = !isDenied && failure.error.code == .unauthenticated
+      throw Refusal(reason: reason, isTemporary: !isDenied, isOfToken: isOfToken)
     }
   }
 
