@@ -35,6 +35,25 @@ struct HostTests {
     #expect(run.output.contains("what is missing here"), "\(run)")
   }
 
+  @Test func `a RemoteCommand of the configuration breaks neither the check nor the steps`() throws
+  {
+    let report = try hosts.run("\(zeroPages); assay verify m1 ssh://commanded$PWD/m2 m3")
+    #expect(report.status == 4, "\(report)")
+    _ = try hosts.run(steps(of: report))
+    #expect(try hosts.run("assay verify m2").status == 0)
+  }
+
+  @Test(arguments: ["verify", "repair", "mvcc hash"])
+  func `a path as for scp gets the right spelling`(verb: String) throws {
+    let run = try hosts.run("assay \(verb) root@cp1:/var/lib/etcd")
+    #expect(run.status == 8 && run.errors.contains("ssh://root@cp1/var/lib/etcd"), "\(run)")
+  }
+
+  @Test func `files that the login may not read lead to sudo`() throws {
+    let run = try hosts.run("chmod 0 m2; assay verify ssh://plain$PWD/m2; chmod 700 m2")
+    #expect(run.errors.contains("--remote-assay 'sudo assay'"), "\(run)")
+  }
+
   @Test(arguments: ["-oProxyCommand=id", "a;b", "u@-x", "h:99999", ""])
   func `what is no name of a host never reaches ssh`(host: String) throws {
     let run = try hosts.run("assay verify 'ssh://\(host)/x'")

@@ -10,6 +10,7 @@ struct Hosts {
 
   private static let transport = #"""
     #!/bin/sh
+    all=$*
     while [ "${1#-}" != "$1" ]; do shift 2; done
     host=$1; shift
     here=$(dirname "$0")
@@ -22,6 +23,10 @@ struct Hosts {
     drops) mkfifo "$here/$$"; exec 3<&0; sh -c "$*" <&3 >"$here/$$" 2>&- &
       exec dd if="$here/$$" bs=1 count=3000 status=none ;;
     babbles) sh -c "$*" </dev/null; yes | head -c 9999 ;;
+    commanded) case $all in *RemoteCommand=none*) exec sh -c "$*" ;; esac
+      echo "Cannot execute command-line and remote command." >&2; exit 255 ;;
+    plain) [ "$(id -u)" = 0 ] || exec sh -c "$*"
+      exec setpriv --bounding-set=-dac_override,-dac_read_search sh -c "$*" ;;
     chatty) echo "Welcome!"; exec sh -c "$*" ;;
     counted) sh -c "$*" | tee -a "$here/received" ;;
     *) cd / && exec sh -c "$*" ;;

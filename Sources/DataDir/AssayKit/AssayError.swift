@@ -5,6 +5,7 @@ internal import DataDirRepair
 internal import DataDirWriting
 internal import Deployments
 internal import Environment
+internal import RemoteFiles
 internal import Replay
 internal import SnapStore
 internal import WALStore
@@ -38,7 +39,8 @@ public struct AssayError: Error, Equatable, CustomStringConvertible {
     do {
       return try work()
     } catch {
-      throw AssayError(description: (error as? any DescribedError)?.message ?? "\(error)")
+      let text = (error as? FileError)?.messageWithHint ?? (error as? any DescribedError)?.message
+      throw AssayError(description: text ?? "\(error)")
     }
   }
 }

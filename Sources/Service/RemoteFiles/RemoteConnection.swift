@@ -19,6 +19,8 @@ final class RemoteConnection: Sendable {
   /// The source.
   let place: RemotePath
   private let state = Mutex(State())
+  /// Whether `assay` starts there with the rights of the login.
+  private let hasPlainRights: Bool
 
   /// A person may have to type a password; later, the far end reports each second.
   private static let (greetingSeconds, silenceSeconds) = (180.0, 60.0)
@@ -27,7 +29,7 @@ final class RemoteConnection: Sendable {
 
   /// Connects; if that fails, every request throws the reason.
   init(to place: RemotePath, by shell: RemoteShell, version: String) {
-    self.place = place
+    (self.place, hasPlainRights) = (place, shell.program.count <= 1)
     state.withLock { state in
       if let fault = place.fault { return state.failure = fault }
       do {
@@ -43,6 +45,11 @@ final class RemoteConnection: Sendable {
         (state.streams, state.failure) = (nil, Self.text(ofFirst: error))
       }
     }
+  }
+
+  /// Whether `ssh` has refused the command, because its configuration has a `RemoteCommand`.
+  var hasOwnCommand: Bool {
+    state.withLock { $0.failure.contains("Cannot execute command-line and remote command") }
   }
 
   /// Waits for the greeting, and returns its version; a login script may print something before it.
@@ -106,6 +113,15 @@ final class RemoteConnection: Sendable {
       } catch {
         if state.streams != nil { (state.streams, state.failure) = (nil, Self.text(of: error)) }
         throw .interrupted(path: place.text, reason: state.failure)
+      }
+      if case .failure(let error) = outcome, hasPlainRights,
+        error.message.hasSuffix(": permission denied")
+      {
+        let hint = "if only root may read it, add --remote-assay 'sudo assay', or set ASSAY_REMOTE"
+        throw .interrupted(
+          path: path,
+          reason: "\(error.message.trimmingPrefix(path + ": ")); \(hint)"
+        )
       }
       return try outcome.get()
     }

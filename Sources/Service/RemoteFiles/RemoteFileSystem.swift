@@ -36,8 +36,14 @@ package final class RemoteFileSystem: Sendable {
           )
           && root.isEmpty == place.path.isEmpty
       }
-      let found = known ?? RemoteConnection(to: place, by: state.shell, version: version)
-      if known == nil { state.connections.append(found) }
+      if let known { return (known, place.path) }
+      var found = RemoteConnection(to: place, by: state.shell, version: version)
+      if found.hasOwnCommand {
+        // The option stays, because the printed steps need it, too.
+        state.shell = state.shell.setting("RemoteCommand=none")
+        found = RemoteConnection(to: place, by: state.shell, version: version)
+      }
+      state.connections.append(found)
       return (found, place.path)
     }
   }

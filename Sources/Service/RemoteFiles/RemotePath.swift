@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import Environment
 
 /// A path on another host: `ssh://[USER@]HOST[:PORT]/PATH`.
 ///
@@ -46,5 +47,19 @@ package struct RemotePath: Equatable, Sendable {
     let colon = host.hasSuffix("]") ? nil : host.lastIndex(of: ":")
     let name = host[..<(colon ?? host.endIndex)].filter { $0 != "[" && $0 != "]" }
     return (name, colon.map { String(host[host.index(after: $0)...]) })
+  }
+}
+
+extension FileError {
+  /// The message, with the right spelling if a missing path is written as for `scp`.
+  package var messageWithHint: String {
+    guard case .notFound(let path) = self, RemotePath(path) == nil,
+      let mark = path.firstRange(of: ":/"), !path[mark.upperBound...].hasPrefix("/")
+    else { return message }
+    let meant = RemotePath(
+      host: String(path[..<mark.lowerBound]),
+      path: "/" + path[mark.upperBound...]
+    )
+    return message + (meant.fault == nil ? "; a path on another host is written \(meant.text)" : "")
   }
 }

@@ -36,11 +36,21 @@ package struct RemoteShell: Equatable, Sendable {
     return (transport.isEmpty ? ["ssh"] : transport) + (port.map { ["-p", $0] } ?? []) + [name]
   }
 
+  /// Returns the shell with an option of `ssh`; any other transport stays as it is.
+  func setting(_ option: String) -> RemoteShell {
+    guard transportName == "ssh" else { return self }
+    var shell = self
+    shell.transport = (transport.isEmpty ? ["ssh"] : transport) + ["-o", option]
+    return shell
+  }
+
   /// Returns the words that start the other end of a connection; no path is among them.
   func wordsToConnect(to place: RemotePath) -> [String] {
-    var shell = self
     // Without a limit, a host that is down takes minutes to fail.
-    if transport.isEmpty { shell.transport = ["ssh", "-o", "ConnectTimeout=20"] }
+    // A terminal would change the bytes, and a port can be forwarded by only one connection.
+    // `ssh` takes the first value of each option, so those of the operator count more.
+    let settings = ["ConnectTimeout=20", "RequestTTY=no", "ClearAllForwardings=yes"]
+    let shell = settings.reduce(self) { $0.setting($1) }
     let words = (program.isEmpty ? ["assay"] : program) + [RemoteFrame.verb]
     return shell.reaching(place) + (transportName == "ssh" ? words.map(shellWord) : words)
   }

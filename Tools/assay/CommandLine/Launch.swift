@@ -128,7 +128,7 @@ struct Launch {
 
 /// Returns the line that users get for an error.
 func message(of error: any Error) -> String {
-  (error as? any DescribedError)?.message ?? "\(error)"
+  (error as? FileError)?.messageWithHint ?? (error as? any DescribedError)?.message ?? "\(error)"
 }
 
 extension Command {
