@@ -201,7 +201,7 @@ let package = Package(
     module("DataDir/KubernetesObjects", cores + ["Cryptography", "DataDirReading"]),
     module(
       "DataDir/Deployments",
-      base + ["DataDirReading", "KubernetesObjects", "Unpacking", "YAMLReading"]
+      system + ["DataDirReading", "KubernetesObjects", "Unpacking", "YAMLReading"]
     ),
     module(
       "DataDir/DataDirRepair",
@@ -384,7 +384,7 @@ let package = Package(
         "DamageRecipes", "EtcdMember", "FuzzEngine", "MemberDriver", "Replay", "Unpacking",
       ]
     ),
-    tests("Deployments", base + ["Deployments", "YAMLReading"]),
+    tests("Deployments", system + ["Deployments", "ToolDriver", "YAMLReading"]),
     tests("Findings", ["DataDirReading", "Findings"]),
     tests("Explaining", ["Findings", "Explaining"]),
     tests(

@@ -27,7 +27,7 @@ struct StepsTests {
         + "assay verify --deployment env | grep '^  [a-z#()]' | grep -v 'wait --endpoints'; echo 'echo status $?'; } > pasted; "
         + "PATH=${ASSAY%/*}:$PATH \(shell) < pasted | grep -e ^systemctl -e ^status; ls d"
     )
-    let whole = "systemctl start store\nstatus 0\nmember\nmember.before-repair\n"
+    let whole = "systemctl start --no-block store\nstatus 0\nmember\nmember.before-repair\n"
     let rest = failing == "stop" ? "status 1\nmember\n" : whole
     #expect(pasted.output == "systemctl stop store\n" + rest, "\(pasted.errors)")
   }
@@ -56,8 +56,11 @@ struct StepsTests {
         + "printf '%s\\n' [Service] 'ExecStart=/bin/\(product) server' > units/own.service"
     )
     let steps = try desk.steps("--deployment \(directory)/config")
-    #expect(steps.first == "systemctl stop own" && steps.last == "systemctl start own", "\(steps)")
-    #expect(steps.contains("rke2-killall.sh") == (product == "rke2"))
+    #expect(
+      steps.first == "systemctl stop own" && steps.last == "systemctl start --no-block own",
+      "\(steps)"
+    )
+    #expect(steps.contains { $0.hasSuffix("rke2-killall.sh") } == (product == "rke2"))
     for steps in [steps, try desk.steps(directory)] {
       #expect(steps.contains { $0.hasPrefix("assay member replace") })
       #expect(!steps.contains { $0.hasPrefix("etcd") || $0.hasPrefix("rmdir") })
@@ -72,6 +75,35 @@ struct StepsTests {
     // A copy of the member stands for it, but the directory of another member does not.
     #expect(try desk.run("mv m2 copy; assay verify --deployment env copy").status == 4)
     #expect(try desk.run("assay verify --deployment env m1").status == 8)
+  }
+
+  @Test
+  func `a deployment that is not understood asks for the directory, and takes no other member`()
+    throws
+  {
+    let desk = try Desk(
+      "\(three) && \(unit(for: "m2")) && echo ETCD_NAME=m2 >> env && mkdir units/store.service.d"
+        + " && printf '# \\351\\n' > units/store.service.d/a.conf"
+    )
+    for paths in ["", "m1"] {
+      let run = try desk.run("assay verify --unit store \(paths)")
+      #expect(run.status == 8 && run.errors.contains("name PATH"), "\(run)")
+    }
+    #expect(try desk.run("assay verify --unit store m2").status == 0)
+  }
+
+  @Test(arguments: [("3.4.23-0", 4), ("3.5.16-0", 0), ("latest", 0)])
+  func `an image that refuses the files is an error, for which no repair is printed`(
+    tag: String,
+    status: Int32
+  ) throws {
+    try requireYAML()
+    let pod =
+      "{kind: Pod, spec: {containers: [{name: etcd, image: 'etcd:\(tag)', args: [--data-dir=/in],"
+      + " volumeMounts: [{name: v, mountPath: /in}]}], volumes: [{name: v, hostPath: {path: $PWD/d}}]}}"
+    let run = try Desk("echo \"\(pod)\" > pod.yaml").run("assay verify --deployment pod.yaml")
+    #expect(run.status == status && !run.output.contains("assay repair"), "\(run)")
+    #expect(run.output.contains("etcd 3.4: refuses to start") == (status == 4), "\(run)")
   }
 
   @Test func `a log is not called lost while a flag that was not seen may name it`() throws {

@@ -136,7 +136,7 @@ struct ResolverTests {
   func `no flag is changed where etcd may get others than the files show`(container: String) throws
   {
     let machine = Machine(["/p": pod("    \(container)\n"), "/host/c": "name: a\n"])
-    #expect(try machine.read("/p").doubt != nil)
+    #expect(try machine.read("/p").doubt != nil && machine.read("/p").dataDirectory == nil)
     #expect(throws: DeploymentError.self) { try machine.changing("/p") }
   }
 
@@ -165,12 +165,45 @@ struct ResolverTests {
     )
     let found = try machine.read(path, unit: "a")
     #expect(found.flags == ["name": "a-x", "data-dir": "/app/a", "initial-cluster-state": "new"])
-    #expect(found.supervisor == .compose(file: path, service: "a"))
+    #expect(found.supervisor == nil && found.lackOfSupervisor != nil)
     let changed = text.replacing(
       "a-${SITE}\n",
       with: "a-${SITE}\n      ETCD_INITIAL_CLUSTER_STATE: existing\n"
     )
     #expect(try machine.changing(path, [joining[1]], unit: "a") == [path: changed])
+  }
+
+  @Test(arguments: [
+    (
+      "/p",
+      pod("    args: [--name=$(V40)]\n    env:\n    - {name: V0, value: x}\n")
+        + (1...40).map { "    - {name: V\($0), value: '$(V\($0 - 1))$(V\($0 - 1))'}\n" }.joined()
+    ),
+    (
+      "/s.service",
+      "[Service]\nEnvironment=A=\(String(repeating: "x", count: 100_000))\nExecStart=/bin/etcd --name "
+        + String(repeating: "${A}", count: 1_000)
+    ),
+  ])
+  func `variables add at most 4 MiB to any kind of file`(path: String, text: String) throws {
+    #expect(try Machine([path: text]).read(path).unresolved.contains("name"))
+  }
+
+  @Test func `aliases cannot repeat a long text without limit`() {
+    let list = String(repeating: "*a, ", count: 1_000)
+    let text = pod("    args: [&a \(String(repeating: "x", count: 100_000)), \(list)b]\n")
+    #expect(throws: DeploymentError.self) { try Machine(["/p": text]).read("/p") }
+  }
+
+  @Test(arguments: [
+    ("registry.k8s.io/etcd:3.5.16-0", "3.5.16"), ("host:5000/coreos/etcd:v3.4.23-arm64", "3.4.23"),
+    ("etcd:3.6", "3.6"), ("etcd:latest", nil), ("host:5000/etcd", nil), ("alpine:3.5", nil),
+    ("etcd:3.5.1@sha256:00", nil),
+  ])
+  func `the release is that of the tag of an image of etcd`(image: String, release: String?) throws
+  {
+    let machine = Machine(["/p": pod("    image: '\(image)'\n    command: [etcd, --name=a]\n")])
+    #expect(try machine.read("/p").release == release)
   }
 
   @Test func `discovery is taken away, or the change is refused`() throws {
@@ -210,5 +243,8 @@ struct ResolverTests {
     #expect(try found() == [Self.unit])
     texts["/host/member/snap/db"] = ""
     #expect(try found() == ["/etc/kubernetes/manifests/etcd.yaml", Self.unit])
+    // One that is not understood may have a member anywhere.
+    texts = ["/etc/systemd/system/etcd.service": "[Service]\nExecStart=/opt/launch\n"]
+    #expect(try found() == ["/etc/systemd/system/etcd.service"])
   }
 }

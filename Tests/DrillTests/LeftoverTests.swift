@@ -21,7 +21,7 @@ struct LeftoverTests {
     )
     let report = try cluster.attempt("assay verify --deployment m3.env")
     #expect(report.errors.contains("--force-new-cluster"), "\(report)")
-    try #require(report.output.contains("systemctl start m3"), "\(report)")
+    try #require(report.output.contains("systemctl start --no-block m3"), "\(report)")
     try cluster.run(pastedSteps(of: report.output))
     try cluster.put(21...21)
     #expect(try cluster.keyCount(3) == 21)
@@ -103,7 +103,7 @@ struct LeftoverTests {
     try cluster.run(
       "systemctl stop m3; mkdir -p \(directory.dropLast(5)) etc/rancher/k3s; "
         + "ln -s $PWD/m3 \(directory); echo \"data-dir: $PWD/\(directory)\" > m3/config; "
-        + "echo 'server: https://other:6443' > etc/rancher/k3s/config.yaml"
+        + "echo '{server: \"https://other:6443\", token: t}' > etc/rancher/k3s/config.yaml"
     )
     try cluster.run("assay member replace \(directory) --no-start --timeout 60 --yes")
     #expect(try cluster.members().keys.sorted() == ["m1", "m2"])

@@ -286,7 +286,9 @@ struct ReplacementTests {
     let refused = try cluster.attempt(line)
     #expect(refused.status == 8 && refused.errors.contains("a new, empty cluster"), "\(refused)")
     #expect(try cluster.members() == before)
-    try cluster.run("echo 'server: https://other:6443' > etc/rancher/k3s/config.yaml; \(line)")
+    try cluster.run(
+      "echo '{server: \"https://other:6443\", token: t}' > etc/rancher/k3s/config.yaml; \(line)"
+    )
     #expect(try cluster.members().keys.sorted() == ["m1", "m2"])
     #expect(try cluster.run("ls \(directory.dropLast(5))") == "etcd.old\n")
   }

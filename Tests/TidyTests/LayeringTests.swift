@@ -23,7 +23,7 @@ private struct Layering {
     "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
     "Unpacking": ["Synchronization"], "ImplementationLaws": ["Synchronization"],
     "Histories": ["Synchronization"], "RemoteFiles": ["Synchronization"],
-    "AssayKit": ["Synchronization"],
+    "AssayKit": ["Synchronization"], "Deployments": ["Synchronization"],
   ]
 
   init() throws {

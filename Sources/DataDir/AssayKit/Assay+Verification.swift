@@ -65,6 +65,7 @@ extension Assay {
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
     result.plan = recovery.plan
+    member.forecastStart(in: &result)
     return result
   }
 
@@ -153,7 +154,7 @@ extension Assay {
         } else {
           result.gaps.unread.append(path)
         }
-        result.failures.append(error.message)
+        result.failures.append(error.messageWithHint)
       } catch let error as NotEtcd {
         let isEmpty = try isEmptyDirectory(path)
         if error.isSetAside { result.gaps.setAside.append(path) }

@@ -2,7 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
-package import Deployments
+internal import Deployments
 package import Environment
 internal import Findings
 internal import RemoteFiles
@@ -194,12 +194,5 @@ public struct Assay: Sendable {
     guard fileSystem.isUnpacked(path) else { return nil }
     let purpose = Purpose.recoverOriginal(how: "unpack it; verify the result for further steps")
     return fileSystem.unpackingCommand(for: path).map { [RecoveryStep($0, purpose)] } ?? []
-  }
-}
-
-extension Host {
-  /// The machine on which this process runs.
-  package static var current: Host {
-    Host(name: ThisProcess.hostName, unitPath: ThisProcess.environment("SYSTEMD_UNIT_PATH"))
   }
 }

@@ -8,14 +8,16 @@ package typealias FlagChange = (name: String, value: String)
 
 extension Deployment {
   /// Flags that etcd refuses beside `--initial-cluster`.
-  private static let discoveryFlags = [
+  static let discoveryFlags = [
     "discovery", "discovery-srv", "discovery-endpoints", "discovery-token",
   ]
 
   /// The flags that are set, and with which the member cannot join a cluster and stay in it.
   package var flagsAgainstJoining: [String] {
     (Self.discoveryFlags + ["force-new-cluster"]).filter {
-      self[$0] ?? "false" != "false" || unresolved.contains($0)
+      name in
+      // The files count, too: the supervisor reads them again for a member that joins.
+      [resolution.next, resolution.read].contains { !["", "false"].contains($0.flags[name] ?? "") }
     }
   }
 
@@ -47,7 +49,7 @@ extension Deployment {
     if let doubt {
       throw DeploymentError(path, "a change may have no effect, because \(doubt); make it by hand")
     }
-    var (files, current) = (SettingFiles(disk: disk), start)
+    var (files, current) = (SettingFiles(disk: disk), resolution.read)
     for change in changes where current.flags[change.name] ?? "" != change.value {
       guard let next = try edit(current, change, files) else {
         throw DeploymentError(path, "no edit is found that sets --\(change.name); make it by hand")
@@ -82,9 +84,10 @@ extension Deployment {
         var changed = files
         changed.changed[source.path] = text
         let found = Result {
-          try StartSearch(host: host, files: changed).start(of: path, unit: unit)
+          try StartSearch(host: host, files: changed).resolution(of: path, unit: unit)
         }
-        guard case .success((let new, supervisor)) = found, new.doubts.isEmpty,
+        guard case .success(let tried) = found, tried.supervisor == supervisor,
+          case let new = tried.read, new.doubts.isEmpty,
           new.flags.filter({ !$0.value.isEmpty }) == wanted,
           new.shadowedFlags.isSubset(of: old.shadowedFlags.subtracting([change.name])),
           new.parsedWords.others == old.parsedWords.others,
@@ -114,8 +117,12 @@ extension Deployment {
         to: value
       )
     case .compose(let service):
-      document = try ComposeFile(try files.document(source.path), source.path, service: service)
-        .setting(name, to: value)
+      document = ComposeFile.setting(
+        name,
+        to: value,
+        of: service,
+        in: try files.document(source.path)
+      )
     case .configuration:
       guard !name.hasSuffix("-file"), !name.hasSuffix("cert-auth"), !name.hasSuffix("auto-tls")
       else {

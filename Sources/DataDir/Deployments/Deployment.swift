@@ -10,30 +10,6 @@ package struct DeploymentError: Error, Equatable, Sendable {
   init(_ path: String, _ reason: String) { message = "\(shown(path)): \(reason)" }
 }
 
-/// What the files of a deployment leave to the machine on which they run.
-package struct Host: Equatable, Sendable {
-  /// The host name; nil if it is not known.
-  let name: String?
-  /// The folders in which systemd looks for units; the first one counts most.
-  let unitFolders: [String]
-
-  /// Describes a machine.
-  ///
-  /// - Parameters:
-  ///   - name: Its host name.
-  ///   - unitPath: The value of `SYSTEMD_UNIT_PATH`; the usual folders follow a colon at its end.
-  ///
-  /// > Source: systemd.unit(5), "Unit file load path".
-  package init(name: String? = nil, unitPath: String? = nil) {
-    let usual = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map {
-      $0 + "/systemd/system"
-    }
-    let own = (unitPath ?? "").split(separator: ":").map(String.init)
-    self.name = name
-    unitFolders = own + (unitPath?.hasSuffix(":") == false ? [] : usual)
-  }
-}
-
 /// How a member is started: the flags that etcd ends up with, and what stops and starts it.
 package struct Deployment: Equatable, Sendable {
   /// The file as it was named.
@@ -44,17 +20,17 @@ package struct Deployment: Equatable, Sendable {
   package let flags: [String: String]
   /// Flags whose values the files do not show, in order.
   package let unresolved: [String]
-  /// Why etcd may get other flags than these; nil if the files decide all of them.
-  package let doubt: String?
-  /// What stops and starts the member; nil if that is not known.
-  package let supervisor: Supervisor?
+  /// The product that runs etcd and writes its flags; nil if there is none.
+  package let product: RancherProduct?
+  /// The release that will start, such as `3.5.16` or `3.5`; nil if it is not known.
+  package let release: String?
   let host: Host
-  /// What the supervisor hands to etcd.
-  let start: ServerStart
+  let resolution: Resolution
 
   /// Reads a manifest, a unit, a Compose file, a configuration file or an environment file.
   ///
-  /// A configuration file or an environment file is read together with the unit that uses it.
+  /// A configuration file or an environment file is read together with the unit that uses it. If the
+  /// supervisor is on the host, its answer counts more than our reading of the files.
   ///
   /// - Parameters:
   ///   - path: The file.
@@ -68,17 +44,15 @@ package struct Deployment: Equatable, Sendable {
     host: Host = Host(),
     on files: any WritableFileSystem
   ) throws {
-    try self.init(path, unit: unit, host: host, SettingFiles(disk: files))
-  }
-
-  init(_ path: String, unit: String?, host: Host, _ files: SettingFiles) throws {
-    (self.path, self.unit, self.host) = (path, unit, host)
-    (start, supervisor) = try StartSearch(host: host, files: files).start(of: path, unit: unit)
-    let all = start.flagsOnHost
+    (self.path, self.unit, self.host) = (path, unit, host.askedOnce)
+    let settings = SettingFiles(disk: files)
+    resolution = try StartSearch(host: self.host, files: settings).resolution(of: path, unit: unit)
+    let all = resolution.next.flagsOnHost
     flags = all.filter { !$0.value.isUnknown }
     unresolved = all.keys.filter { all[$0]?.isUnknown == true }.sorted()
-    doubt = start.doubts.first
-    guard !all.isEmpty || doubt != nil || supervisor != nil else {
+    product = flags["data-dir"].flatMap { RancherProduct(owning: $0, on: files) }
+    release = StartingRelease.of(resolution, on: self.host, settings)
+    guard !all.isEmpty || doubt != nil || supervisor != nil || lackOfSupervisor != nil else {
       throw DeploymentError(path, "it has no flag of etcd")
     }
   }
@@ -86,8 +60,26 @@ package struct Deployment: Equatable, Sendable {
   /// Returns the value of a flag; nil if it is not set, or empty.
   package subscript(name: String) -> String? { flags[name].flatMap { $0.isEmpty ? nil : $0 } }
 
-  /// The data directory; nil if the files do not show where it is on this host.
-  package var dataDirectory: String? { self["data-dir"].flatMap { $0.hasPrefix("/") ? $0 : nil } }
+  /// What stops and starts the member; nil if that is not known.
+  package var supervisor: Supervisor? { resolution.supervisor }
+
+  /// Why no supervisor is known, if naming a unit does not help.
+  package var lackOfSupervisor: String? { resolution.remark }
+
+  /// Why etcd may get other flags than the files show; nil if the files decide all of them.
+  package var doubt: String? {
+    (resolution.next.doubts + resolution.read.doubts + resolution.objections).first
+  }
+
+  /// The data directory; nil if anything that may move it is not understood.
+  package var dataDirectory: String? {
+    product == nil ? resolution.next.dataDirectory : likelyDataDirectory
+  }
+
+  /// The data directory, if what is not understood does not move it.
+  package var likelyDataDirectory: String? {
+    self["data-dir"].flatMap { $0.hasPrefix("/") ? $0 : nil }
+  }
 
   /// The peer URLs that the member advertises; nil if the files do not show them.
   package var peerURLs: [String]? { list("initial-advertise-peer-urls") }
@@ -105,12 +97,15 @@ package struct Deployment: Equatable, Sendable {
     return isLive ? live : stopped
   }
 
-  /// The product that runs etcd and writes its flags; nil if there is none.
-  package var product: RancherProduct? { dataDirectory.flatMap(RancherProduct.init(owning:)) }
-
   /// The commands that stop the member, and keep it from starting again.
   package var stopCommands: [ShellCommand] {
-    supervisor.map { $0.stop + (product?.stopOfPods ?? []) } ?? []
+    supervisor.map { $0.stop + (product?.stopOfPods(in: dataDirectory ?? "") ?? []) } ?? []
+  }
+
+  /// Returns what goes with the steps for a data directory; nil if they have run under the supervisor.
+  package func untriedSteps(in directory: String) -> UntriedSteps? {
+    let name = product?.title ?? (supervisor == nil ? nil : resolution.next.untriedSupervisor)
+    return name.map { UntriedSteps(supervisor: $0, directory: directory) }
   }
 
   /// The files with which a client gets past the TLS of the members, by the options of `etcdctl`.

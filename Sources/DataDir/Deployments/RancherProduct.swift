@@ -1,69 +1,97 @@
 package import ByteCoding
 package import Environment
+internal import SystemIO
 
 /// k3s or RKE2, which run etcd, write its flags, and add and promote their own member.
 ///
-/// > Source: RKE2's manual, "Backup and Restore"; `pkg/etcd/etcd.go`, `Start` and `join`, in k3s.
+/// Both take a member for started if `member/wal` exists. Otherwise they join the cluster at their
+/// `server`, or start a new one. RKE2 is built from the sources of k3s.
+///
+/// > Source: in k3s, `pkg/etcd/etcd.go`, `IsInitialized`, `Register`, `Start` and `join`;
+/// > `pkg/cluster/managed.go`; `pkg/cli/server/server.go`. In RKE2, `bundle/bin`.
 package enum RancherProduct: String, CaseIterable, Sendable {
   /// It has etcd inside its own process.
   case k3s
   /// It runs etcd in a static pod.
   case rke2
 
-  /// Finds the product by the path of a data directory; nil if the directory belongs to none.
-  package init?(owning directory: String) {
-    let end = directory.split(separator: "/").suffix(4)
-    guard end.dropFirst() == ["server", "db", "etcd"], let name = end.first else { return nil }
-    self.init(rawValue: String(name))
+  /// Where both have the data directory of etcd, below their own `--data-dir`.
+  static let place = "/server/db/etcd"
+
+  /// Finds the product that has a data directory on this host; nil if it belongs to none.
+  package init?(owning directory: String) { self.init(owning: directory, on: DiskFileSystem()) }
+
+  /// Finds the product by the files in and around a data directory, or by its usual path.
+  package init?(owning directory: String, on disk: any WritableFileSystem) {
+    let files = SettingFiles(disk: disk)
+    guard let root = Self.root(of: directory) ?? Self.root(linkedTo: directory, files) else {
+      return nil
+    }
+    // Each names some certificates and manifests after itself.
+    let names = ["server/tls", "server/manifests", "agent"]
+      .flatMap { files.names(in: root + "/" + $0) }
+    let signed = [Self.rke2, .k3s].first { own in names.contains { $0.contains(own.rawValue) } }
+    let isWritten = ["config", "name"].allSatisfy(files.names(in: directory).contains)
+    let guessed: Self? = isWritten ? root.contains("rke2") ? .rke2 : .k3s : nil
+    guard let found = signed ?? Self(rawValue: root.fileName) ?? guessed else { return nil }
+    self = found
+  }
+
+  /// Returns the `--data-dir` of the product; nil if etcd's directory is not where it would have it.
+  static func root(of directory: String) -> String? {
+    let path = String(directory.reversed().drop { $0 == "/" }.reversed())
+    return path.hasSuffix(place) ? String(path.dropLast(place.count)) : nil
+  }
+
+  /// Returns the same for a directory on another disk, which a link or a mount brings to that place.
+  private static func root(linkedTo directory: String, _ files: SettingFiles) -> String? {
+    let line = files.readableText(directory + "/config")?.split(separator: "\n")
+      .first { $0.hasPrefix("data-dir:") }
+    guard let own = line.flatMap({ quotedWords(String($0)).last }),
+      case .success(let both) = Result(catching: { try [own, directory].map(files.disk.details) }),
+      both[0] != nil, both[0] == both[1]
+    else { return nil }
+    return root(of: own)
   }
 
   /// The name as its makers write it.
   package var title: String { self == .k3s ? "k3s" : "RKE2" }
 
-  /// The commands that stop etcd after the service; the pods of RKE2 outlive it.
-  var stopOfPods: [ShellCommand] { self == .rke2 ? [["rke2-killall.sh"]] : [] }
+  /// Its `--data-dir` if none is set.
+  var usualRoot: String { "/var/lib/rancher/" + rawValue }
 
-  /// The command that makes the member the only one of its cluster.
-  package var reset: ShellCommand { [rawValue, "server", "--cluster-reset"] }
-
-  /// Returns the units that run a server of the product.
-  func units(host: Host, _ files: SettingFiles) throws -> [SystemdUnit] {
-    try SystemdUnit.all(running: [rawValue], host: host, files).filter { unit in
-      let words = try unit.command(files).words
-      return words.first?.fileName == rawValue && words.dropFirst().first == "server"
-    }
+  /// Returns the `--data-dir` that has a data directory of etcd; nil if it is the usual one.
+  private func unusualRoot(of directory: String) -> String? {
+    Self.root(of: directory).flatMap { $0 == usualRoot ? nil : $0 }
   }
-}
 
-extension Deployment {
-  /// Throws unless a server of k3s or RKE2 without a data directory joins the others.
+  /// Returns the commands that stop etcd after the service; the pods of RKE2 outlive it.
+  func stopOfPods(in directory: String) -> [ShellCommand] {
+    let variable = unusualRoot(of: directory).map { ["env", "RKE2_DATA_DIR=" + $0] } ?? []
+    return self == .rke2 ? [ShellCommand(variable + ["rke2-killall.sh"])] : []
+  }
+
+  /// The command that makes the member in the usual place the only one of its cluster.
   ///
-  /// Without the URL of another server, it starts a new, empty cluster.
-  package func requireServerURL(on disk: any WritableFileSystem) throws {
-    guard let product, let directory = dataDirectory else { return }
-    let files = SettingFiles(disk: disk)
-    let root = directory.firstRange(of: "/var/lib/rancher/").map { directory[..<$0.lowerBound] }
-    var main = "\(root ?? "")/etc/rancher/\(product.rawValue)/config.yaml"
-    var (given, url) = ([String: String](), String?.none)
-    if case .systemd(let name) = supervisor, let unit = SystemdUnit(name, host: host, files) {
-      let (start, words) = try unit.command(files)
-      let prefix = product.rawValue.uppercased()
-      given = Dictionary(ServerStart.flags(in: words).map { ($0.name, $0.value) }) { $1 }
-      url = given["server"] ?? given["s"] ?? start.variables[prefix + "_URL"]
-      main = given["config"] ?? given["c"] ?? start.variables[prefix + "_CONFIG_FILE"] ?? main
-    }
-    let more = files.names(in: main + ".d").filter { $0.hasSuffix(".yaml") || $0.hasSuffix(".yml") }
-    let documents = try ([main] + more.map { "\(main).d/\($0)" })
-      .filter { files.readableText($0)?.contains(":") == true }.map(files.document)
-    url = url ?? documents.compactMap { $0["server"]?.stringValue }.last
-    let founds =
-      given["cluster-init"].map { $0 != "false" }
-      ?? documents.compactMap { $0["cluster-init"]?.boolValue }.last
-    guard url?.isEmpty != false || founds == true else { return }
-    throw DeploymentError(
-      main,
-      "without its data, \(product.title) would start a new, empty cluster; set `server` to the URL "
-        + "of another server, give it the `token`, and remove `cluster-init`"
-    )
+  /// The reset is refused while `server` is set; an empty flag counts more than the configuration.
+  package var reset: ShellCommand { [rawValue, "server", "--cluster-reset", "--server="] }
+
+  /// Returns the same for the member in any data directory.
+  package func reset(of directory: String) -> ShellCommand {
+    reset.adding(unusualRoot(of: directory).map { ["--data-dir", $0] } ?? [])
+  }
+
+  /// Returns the command without which the next start discards a member; nil if it needs none.
+  ///
+  /// A member that was removed leaves a file `tombstone`. A start that finds it renames the data
+  /// directory, whatever has been repaired or restored in it since.
+  package func keeping(_ directory: String, on disk: any WritableFileSystem) -> ShellCommand? {
+    let path = directory + "/tombstone"
+    return SettingFiles(disk: disk).realPath(path) == nil ? nil : ["rm", "-f", path]
+  }
+
+  /// Returns what goes with its steps, none of which has run under the product.
+  package func untriedSteps(in directory: String) -> UntriedSteps {
+    UntriedSteps(supervisor: title, directory: directory)
   }
 }

@@ -38,6 +38,12 @@ struct ServerStart: Equatable, Sendable {
   var sources: [Source] = []
   /// All else that the files describe, which no change of a flag may touch.
   var surroundings: JSONValue?
+  /// The image of its container; nil if it runs on the host.
+  var image: String?
+  /// The name of a supervisor under which no step has run; nil for one under which they have.
+  var untriedSupervisor: String?
+  /// The server as the command names it; nil if it leaves that to the image.
+  private(set) var program: String?
   /// The arguments of the server.
   private(set) var words: [String] = []
   /// Whether the command was followed as far as the server.
@@ -57,6 +63,12 @@ struct ServerStart: Equatable, Sendable {
   /// Whether a word names the server.
   static func isServer(_ program: String) -> Bool { ["etcd", "assayd"].contains(program.fileName) }
 
+  /// Whether the image or the command of a container names the server.
+  static func isServer(image: String, words: [String]) -> Bool {
+    isServer(String(image.fileName.prefix { $0 != ":" && $0 != "@" }))
+      || words.contains { isServer($0) }
+  }
+
   /// Whether a program is the server, or one that is known to lead to another program.
   static func isFollowed(_ program: String) -> Bool {
     isServer(program) || (shells + wrappers + ["env"]).contains(program.fileName)
@@ -73,7 +85,10 @@ struct ServerStart: Equatable, Sendable {
   mutating func run(_ command: [String], _ files: SettingFiles) throws {
     guard descend(), let program = command.first else { return }
     let rest = Array(command.dropFirst())
-    if Self.isServer(program) { return try runServer(rest, files) }
+    if Self.isServer(program) {
+      self.program = program
+      return try runServer(rest, files)
+    }
     if Self.shells.contains(program.fileName) { return try runShell(rest, files) }
     if program.fileName == "env", rest.first?.hasPrefix("-") != true {
       let own = rest.prefix { $0.assignment != nil }
@@ -81,6 +96,7 @@ struct ServerStart: Equatable, Sendable {
       return try run(Array(rest.dropFirst(own.count)), files)
     }
     if ["docker", "podman"].contains(program.fileName), rest.first == "run" {
+      if program.fileName == "podman" { untriedSupervisor = "Podman" }
       return try runContainer(Array(rest.dropFirst()), files)
     }
     // `gosu` and `su-exec` name a user first, who is often called etcd.
@@ -94,6 +110,7 @@ struct ServerStart: Equatable, Sendable {
 
   /// Follows the command of a container, which may leave the program to the image.
   mutating func run(_ command: [String], image: String, _ files: SettingFiles) throws {
+    self.image = image
     guard command.first?.hasPrefix("-") != false else { return try run(command, files) }
     if image.contains("bitnami") {
       doubts.append("the scripts of Bitnami's image make the flags")
@@ -130,6 +147,9 @@ struct ServerStart: Equatable, Sendable {
     (words, hasServer) = (arguments, true)
     if parsedWords.others.contains(where: \.isUnknown) {
       doubts.append("a part of etcd's command line is made when it starts")
+    }
+    if variables.keys.contains(where: \.isUnknown) {
+      doubts.append("the name of one of its variables is not known")
     }
     guard let file = flags["config-file"], !file.isEmpty else { return }
     guard let outer = hostPath(file) else {
@@ -204,6 +224,13 @@ extension ServerStart {
       if !value.isEmpty { flags[name] = hostPath(value) ?? .unknown }
     }
     return flags
+  }
+
+  /// The data directory on the host; nil if anything that may move it is not understood.
+  var dataDirectory: String? {
+    flagsOnHost["data-dir"].flatMap {
+      doubts.isEmpty && $0.hasPrefix("/") && !$0.isUnknown ? $0 : nil
+    }
   }
 
   /// Flags that a variable sets too; etcd refuses to start with one.

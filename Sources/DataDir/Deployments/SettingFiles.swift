@@ -28,6 +28,17 @@ struct SettingFiles {
     }
   }
 
+  /// Whether a file has one of some words, in whatever encoding the rest of it is.
+  func mentions(_ words: [String], in path: String) -> Bool {
+    do throws(FileError) {
+      let bytes = try disk.contents(of: path, byteCountMax: YAMLReader.byteCountMax)
+      let text = readableText(path) ?? String(decoding: bytes, as: UTF8.self)
+      return words.contains { text.contains($0) }
+    } catch {
+      return false
+    }
+  }
+
   /// Returns the names in a folder, in order; none if it cannot be listed.
   func names(in folder: String) -> [String] {
     do throws(FileError) {
@@ -58,7 +69,21 @@ struct SettingFiles {
     guard let document = documents.first, document.objectValue != nil, documents.count == 1 else {
       throw DeploymentError(path, "not one manifest, unit, configuration or environment file")
     }
+    // An alias repeats a long text without a copy, but each use of the document would make one.
+    guard Self.textByteCount(of: document) <= 2 * YAMLReader.byteCountMax else {
+      throw DeploymentError(path, "its aliases repeat too much text")
+    }
     return document
+  }
+
+  private static func textByteCount(of document: JSONValue) -> Int {
+    var (count, rest) = (0, [document])
+    while let value = rest.popLast() {
+      let members = value.objectValue ?? []
+      count += members.reduce(value.stringValue?.utf8.count ?? 0) { $0 + $1.name.utf8.count }
+      rest += value.arrayValue ?? members.map(\.value)
+    }
+    return count
   }
 }
 

@@ -4,14 +4,11 @@ package import Environment
 
 /// Tells what kind of file a deployment is, and finds the supervisor that uses the file.
 struct StartSearch {
-  /// What etcd gets, and from what.
-  typealias Found = (start: ServerStart, supervisor: Supervisor?)
-
   let host: Host
   let files: SettingFiles
 
   /// Reads a file, with the unit or service that the operator has named.
-  func start(of given: String, unit: String?) throws -> Found {
+  func resolution(of given: String, unit: String?) throws -> Resolution {
     // A manifest moves when its pod is stopped or started, and is still found by its earlier path.
     let folder = files.realPath(given.folder) ?? given.folder
     let name = given.hasSuffix(".stopped") ? String(given.fileName.dropLast(8)) : given.fileName
@@ -19,15 +16,15 @@ struct StartSearch {
       given, Supervisor.stoppedPath(of: name.below(folder)), "\(folder)/manifests/\(name)",
     ]
     let path = places.first { files.realPath($0) != nil } ?? given
-    let text = try files.text(path)
-    if path.hasSuffix(".service"),
+    if path.hasSuffix(".service"), files.realPath(path) != nil,
       let own = SystemdUnit(unit ?? path.fileName, file: path, host: host, files)
     {
       // A copy of a unit does not tell what systemd runs.
       let loaded = SystemdUnit(own.name, host: host, files).flatMap { files.realPath($0.paths[0]) }
       let isLoaded = unit != nil || loaded == files.realPath(path)
-      return (try own.start(files), isLoaded ? .systemd(unit: own.name) : nil)
+      return isLoaded ? try own.resolution(files) : Resolution(try own.start(files), nil)
     }
+    let text = try files.text(path)
     guard !text.split(separator: "\n").contains("[Service]") else {
       throw DeploymentError(path, "a drop-in, or a copy of a unit; name the unit's own file")
     }
@@ -37,7 +34,7 @@ struct StartSearch {
       if EnvironmentFile.begins(text) == true {
         try start.read(path, by: .shell, files)
         try start.runServer(quotedWords(start.variables["DAEMON_ARGS"] ?? ""), files)
-        return (start, unit.map { .systemd(unit: $0) })
+        return try resolution(start, under: unit)
       }
     }
     let document = try files.document(path)
@@ -46,19 +43,28 @@ struct StartSearch {
       return kubelet(running: try StaticPod(document, path).start(files), from: path, name)
     }
     if document["services"] != nil {
-      let file = try ComposeFile(document, path, service: unit)
-      return (try file.start(files), .compose(file: path, service: file.name))
+      return try ComposeSearch(path, host: host, files).resolution(of: unit)
     }
     try start.configure(by: path, files)
     guard start.flags["name"] != nil || start.flags["data-dir"] != nil else {
       throw DeploymentError(path, "neither a pod, nor a configuration with `name` or `data-dir`")
     }
-    if let product = start.flags["data-dir"].flatMap(RancherProduct.init(owning:)) {
-      let names = try unit.map { [$0] } ?? product.units(host: host, files).map(\.name)
+    if let product = start.flags["data-dir"].flatMap({ RancherProduct(owning: $0, on: files.disk) })
+    {
+      let names =
+        unit.map { [$0] } ?? RancherSettings.units(of: product, host: host, files).map(\.name)
       start.doubts.append("\(product.title) writes the flags itself")
-      return (start, names.count == 1 ? .systemd(unit: names[0]) : nil)
+      return Resolution(start, names.count == 1 ? .systemd(unit: names[0]) : nil)
     }
-    return try unitThatReads(path, named: unit) ?? (start, unit.map { .systemd(unit: $0) })
+    return try unitThatReads(path, named: unit) ?? resolution(start, under: unit)
+  }
+
+  /// Takes a file that no unit is seen to read; what is not understood of the named one may overrule it.
+  private func resolution(_ start: ServerStart, under name: String?) throws -> Resolution {
+    var start = start
+    start.doubts +=
+      try name.flatMap { SystemdUnit($0, host: host, files) }?.start(files).doubts ?? []
+    return Resolution(start, name.map { .systemd(unit: $0) })
   }
 
   /// The units that may run etcd, each with what it hands over; those with errors are left out.
@@ -72,7 +78,7 @@ struct StartSearch {
   }
 
   /// Returns the start by the unit that reads a file; nil if no unit is found.
-  private func unitThatReads(_ path: String, named name: String?) throws -> Found? {
+  private func unitThatReads(_ path: String, named name: String?) throws -> Resolution? {
     let real = files.realPath(path)
     func reads(_ start: ServerStart) -> Bool {
       start.sources.contains { files.realPath($0.path) == real }
@@ -80,7 +86,7 @@ struct StartSearch {
     if let name {
       guard let unit = SystemdUnit(name, host: host, files) else { return nil }
       let start = try unit.start(files)
-      if reads(start) { return (start, .systemd(unit: unit.name)) }
+      if reads(start) { return try unit.resolution(files) }
       guard start.doubts.isEmpty else { return nil }
       throw DeploymentError(path, "the unit \(shown(name)) does not read this file")
     }
@@ -90,18 +96,22 @@ struct StartSearch {
       let names = listed(found.map { shown($0.unit.name) })
       throw DeploymentError(path, "the units \(names) read it; name one with --unit")
     }
-    return found.first.map { ($0.start, .systemd(unit: $0.unit.name)) }
+    return try found.first?.unit.resolution(files)
   }
 
   /// Finds the folder in which a kubelet runs a manifest, or would run it.
-  private func kubelet(running start: ServerStart, from path: String, _ name: String) -> Found {
+  private func kubelet(running start: ServerStart, from path: String, _ name: String) -> Resolution
+  {
     let folder = files.realPath(path.folder) ?? path.folder
     let settings = files.readableText("/var/lib/kubelet/config.yaml") ?? ""
     let configured = settings.split(separator: "\n").first { $0.hasPrefix("staticPodPath:") }
       .flatMap { quotedWords(String($0)).dropFirst().first }.flatMap(files.realPath)
     let own = path.fileName.below(folder)
     if folder == configured || folder.fileName == "manifests" {
-      return (start, .kubelet(live: own, stopped: Supervisor.stoppedPath(of: own), isLive: true))
+      return Resolution(
+        start,
+        .kubelet(live: own, stopped: Supervisor.stoppedPath(of: own), isLive: true)
+      )
     }
     let isBeside = configured?.folder == folder
     let watched = isBeside ? configured : files.realPath("manifests".below(folder))
@@ -109,9 +119,12 @@ struct StartSearch {
     if let running = live.first(where: { files.realPath($0) != nil }) {
       var start = start
       start.doubts.append("it is a copy, and the kubelet runs \(shown(running))")
-      return (start, nil)
+      return Resolution(start, nil)
     }
-    return (start, watched.map { .kubelet(live: name.below($0), stopped: own, isLive: false) })
+    return Resolution(
+      start,
+      watched.map { .kubelet(live: name.below($0), stopped: own, isLive: false) }
+    )
   }
 }
 
@@ -123,7 +136,7 @@ extension Deployment {
     SystemdUnit(name, host: host, SettingFiles(disk: disk))?.paths[0]
   }
 
-  /// Returns the deployments in the usual places of a host whose data directories have a member.
+  /// Returns the deployments in the usual places of a host that have a member, or may have one.
   ///
   /// - Throws: ``DeploymentError`` or `FileError` if a file in such a place is not understood.
   package static func all(of host: Host, on disk: any WritableFileSystem) throws -> [Deployment] {
@@ -132,21 +145,29 @@ extension Deployment {
       ["manifests/" + name, name + ".stopped", name].map { $0.below("/etc/kubernetes") }
         .first { files.realPath($0) != nil }
     }
-    let products = RancherProduct.allCases.map { "/var/lib/rancher/\($0)/server/db/etcd/config" }
+    let products = try RancherProduct.allCases.map { product in
+      let unit = RancherSettings.units(of: product, host: host, files).first
+      let root = try unit.flatMap { try RancherSettings(product, unit: $0, files)["data-dir"] }
+      return (root ?? product.usualRoot) + RancherProduct.place + "/config"
+    }
     let found = try (manifests + products).filter(disk.exists).map {
       try Deployment($0, host: host, on: disk)
     }
-    let units = try StartSearch(host: host, files: files).units.filter(\.start.hasServer).map {
-      let isInstance = $0.unit.name.contains("@")
-      return try Deployment(
-        $0.unit.paths[0],
-        unit: isInstance ? $0.unit.name : nil,
-        host: host,
-        on: disk
-      )
-    }
+    // A unit with the name of the server runs it, even if its command cannot be followed.
+    let servers = StartSearch(host: host, files: files).units.filter(\.start.hasServer).map(
+      \.unit.name
+    )
+    let units = try SystemdUnit.all(running: ["etcd", "assayd"], host: host, files)
+      .filter { servers.contains($0.name) || ServerStart.isServer($0.name) }.map {
+        try Deployment(
+          $0.paths[0],
+          unit: $0.name.contains("@") ? $0.name : nil,
+          host: host,
+          on: disk
+        )
+      }
     return try (found + units).filter { deployment in
-      try deployment.dataDirectory.map { try disk.exists($0 + "/member") } ?? false
+      try deployment.dataDirectory.map { try disk.exists($0 + "/member") } ?? true
     }
   }
 }

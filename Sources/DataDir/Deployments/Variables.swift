@@ -44,6 +44,13 @@ struct ExpansionBudget {
     byteCount -= value.utf8.count
     return value
   }
+
+  /// Returns words, or one unknown word if there is no room for them.
+  mutating func take(_ words: [String]) -> [String] {
+    guard words.count <= byteCount else { return [.unknown] }
+    byteCount -= words.reduce(0) { $0 + $1.utf8.count + 1 }
+    return byteCount < 0 ? [.unknown] : words
+  }
 }
 
 extension String? {

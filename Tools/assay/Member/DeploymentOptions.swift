@@ -39,8 +39,9 @@ extension VerifyOptions {
         "this host has several members; name one: \(options.joined(separator: ", or "))"
       )
     }
-    if let directory = found.first?.dataDirectory {
-      output.remark("took the member of this host in \(shown(directory)), by \(options[0])")
+    if let own = found.first {
+      let place = own.dataDirectory.map { " in \(shown($0))" } ?? ""
+      output.remark("took the member of this host\(place), by \(options[0])")
       (deployment, unit) = (found[0].path, found[0].unit)
       return []
     }

@@ -33,6 +33,8 @@ struct DeployedPaths {
   private(set) var isLogOfDeployment = false
   /// Whether the first path is the directory that the deployment runs, and no copy of it.
   private(set) var isOwnFirst = false
+  /// Whether the operator has confirmed a data directory that the deployment only suggests.
+  private var isLikelyFirst = false
 
   /// Name and peer URLs of the member; nil if no deployment has them.
   var record: MemberRecord? {
@@ -96,6 +98,17 @@ struct DeployedPaths {
           + "others; take that flag away"
       )
     }
+    if let reason = deployment.lackOfSupervisor {
+      remarks.append("\(shown(deployment.path)): no step stops or starts etcd, because \(reason)")
+    }
+    if let directory = deployment.dataDirectory, let product = deployment.product,
+      let command = product.keeping(directory, on: assay.fileSystem)
+    {
+      remarks.append(
+        "\(shown(directory)): at its next start, \(product.title) sets this directory aside, because "
+          + "the member was removed; to keep it, first run `\(command.text)`"
+      )
+    }
     flags.learnerCountMax = deployment["max-learners"].flatMap { Int($0) }
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
     try putOwnFirst(deployment, assay, takesCopy: takesCopy)
@@ -137,12 +150,7 @@ struct DeployedPaths {
     let near = paths.filter { RemotePath($0) == nil }
     let first = try near.first { try files.exists($0) && files.status($0).kind == .directory }
     guard let directory = deployment.dataDirectory else {
-      isOwnFirst = true
-      guard first == nil else { return }
-      throw AssayError(
-        description: "\(shown(deployment.path)): it does not show where the data directory is on "
-          + "this host; name PATH, too"
-      )
+      return try putNamedFirst(deployment, among: near, assay)
     }
     let own = try files.exists(directory) ? files.realPath(directory) : nil
     if let place = try paths.firstIndex(where: {
@@ -161,10 +169,47 @@ struct DeployedPaths {
     isOwnFirst = true
   }
 
+  /// Takes the word of the operator for a data directory that the deployment does not show.
+  private mutating func putNamedFirst(
+    _ deployment: Deployment,
+    among near: [String],
+    _ assay: Assay
+  )
+    throws
+  {
+    let files = assay.fileSystem
+    let named = try near.filter { try files.exists($0) && files.status($0).kind == .directory }
+    let likely = try deployment.likelyDataDirectory.flatMap {
+      try files.exists($0) ? files.realPath($0) : nil
+    }
+    let own =
+      try named.first { try files.realPath($0) == likely }
+      ?? named.first { path in
+        guard let wanted = deployment["name"], try !assay.isEmptyDirectory(path) else {
+          return true
+        }
+        let report = try assay.check(path, walDirectory: nil, replays: false).report
+        return report.facts.memberName ?? wanted == wanted
+      }
+    guard let place = own.flatMap(paths.firstIndex) else {
+      let reason = deployment.doubt.map { ", because \($0)" } ?? ""
+      let guess = likely.map { " (perhaps \(shown($0)))" } ?? ""
+      throw AssayError(
+        description: "\(shown(deployment.path)): it does not show where the data directory is on "
+          + "this host\(reason); name PATH, too\(guess)"
+      )
+    }
+    paths.insert(paths.remove(at: place), at: 0)
+    isOwnFirst = true
+    isLikelyFirst = try files.realPath(paths[0]) == likely
+  }
+
   private mutating func findLog(_ deployment: Deployment, on files: any FileSystem) throws {
     let (file, member) = (shown(deployment.path), paths[0] + "/member")
     let doubt = deployment.product == nil ? deployment.doubt : nil
-    if let doubt { remarks.append("\(file): not all flags of etcd are known, because \(doubt)") }
+    if let doubt {
+      remarks.append("\(file): the files do not show all flags of etcd, because \(doubt)")
+    }
     guard walDirectory == nil else { return }
     guard let log = deployment["wal-dir"] else {
       guard doubt != nil || deployment.unresolved.contains("wal-dir"), try files.exists(member),
@@ -176,7 +221,7 @@ struct DeployedPaths {
       )
     }
     // The log of the deployment belongs to its own data directory, and not to a copy.
-    guard log.hasPrefix("/"), isOwnFirst, deployment.dataDirectory != nil else {
+    guard log.hasPrefix("/"), isOwnFirst, deployment.dataDirectory != nil || isLikelyFirst else {
       throw AssayError(
         description: "\(file): it has a wal-dir; give --wal-dir for \(shown(paths[0]))"
       )

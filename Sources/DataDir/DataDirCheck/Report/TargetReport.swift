@@ -127,6 +127,8 @@ package struct TargetReport: Sendable {
   package var parts: DirectoryParts?
   /// How each release of etcd would start here; empty if this was not predicted.
   package var start: [StartForecast] = []
+  /// The forecast for the release that its deployment starts; nil if that is not known.
+  package var deployedStart: StartForecast?
 
   /// The digests that its rows were compared with.
   package var digests: [DigestUse] = []

@@ -27,11 +27,14 @@ extension ServerStart {
           continue
         }
         try read(path, by: .docker, files)
-      case "-v", "--volume": mounts?.append(Mount(volume: value, in: nil))
+      case "-v", "--volume": mounts?.append(Mount(volume: value))
       case "--mount": mounts?.append(Mount(fields: value))
+      case "--tmpfs": mounts?.append(Mount(inner: String(value.prefix { $0 != ":" })))
+      case "--volumes-from": doubts.append("it has the volumes of another container")
       case "-w", "--workdir": directory = value
       case "--entrypoint": program = [value]
-      case _: break
+      case _ where option.hasPrefix("--") || option.count == 2: break
+      case _: doubts.append("a short option of its container is joined with more")
       }
     }
     variables.merge(own) { $1 }
@@ -42,16 +45,12 @@ extension ServerStart {
 
 extension ServerStart.Mount {
   /// Reads `SOURCE:TARGET[:MODE]`; only Docker knows where a named volume is.
-  ///
-  /// - Parameters:
-  ///   - volume: The text.
-  ///   - folder: Where a source that begins with a dot is; nil if that is not known.
-  init(volume: String, in folder: String?) {
+  fileprivate init(volume: String) {
     let parts = volume.split(separator: ":").map(String.init)
     self.init(
       source: parts.count > 1 ? parts[0] : "",
       target: parts.prefix(2).last ?? "",
-      in: folder
+      in: nil
     )
   }
 

@@ -183,7 +183,8 @@ extension ShellScript {
         rest = redirection.drop { "<>&".unicodeScalars.contains($0) }.drop(while: \.isBlank)
         otherWords += nextWords(&rest, splits: false)
       } else if let all = ["\"$@\"", "$@"].first(where: { rest.starts(with: $0.unicodeScalars) }) {
-        (rest, words) = (rest.dropFirst(all.count), words + arguments)
+        rest = rest.dropFirst(all.count)
+        words += budget.take(arguments)
       } else {
         let (name, after) = (String(rest.prefix(while: \.isOfName)), rest.drop(while: \.isOfName))
         if !name.isEmpty, after.starts(with: "+=".unicodeScalars) {

@@ -43,8 +43,12 @@ struct StaticPod {
         outer: outer.map((mount["subPath"]?.stringValue ?? "").below)
       )
     }
+    if manifest["metadata"]?["namespace"] == .string("openshift-etcd") {
+      start.untriedSupervisor = "OpenShift"
+    }
+    var budget = ExpansionBudget()
     for variable in container["env"]?.arrayValue ?? [] {
-      let value = Self.expanded(variable["value"]?.scalarText ?? "", start.variables)
+      let value = Self.expanded(variable["value"]?.scalarText ?? "", start.variables, &budget)
       start.variables[variable["name"]?.scalarText ?? ""] =
         variable["valueFrom"] == nil ? value : .unknown
     }
@@ -52,20 +56,25 @@ struct StaticPod {
     start.surroundings = replacing(
       ["command", "args", "env"].reduce(container) { $0.setting($1, to: nil) }
     )
-    let words = Self.words(of: container).map { Self.expanded($0, start.variables) }
+    let words = Self.words(of: container).map { Self.expanded($0, start.variables, &budget) }
     try start.run(words, image: container["image"]?.stringValue ?? "", files)
     return start
   }
 
   /// Replaces `$(NAME)` if the variable is set, and `$$` by `$`.
-  private static func expanded(_ word: String, _ variables: [String: String]) -> String {
+  private static func expanded(
+    _ word: String,
+    _ variables: [String: String],
+    _ budget: inout ExpansionBudget
+  ) -> String {
     var (result, rest) = ("", word[...])
     while let letter = rest.popFirst() {
       if letter == "$", rest.first == "(",
         case let name = rest.dropFirst().prefix(while: { $0 != ")" }),
         let value = variables[String(name)]
       {
-        (result, rest) = (result + value, rest.dropFirst(name.count + 2))
+        result += budget.take(value)
+        rest = rest.dropFirst(name.count + 2)
       } else {
         result.append(letter)
         if letter == "$", rest.first == "$" { rest = rest.dropFirst() }

@@ -5,13 +5,38 @@ internal import Environment
 ///
 /// > Source: systemd.unit(5), systemd.service(5) "Command lines", systemd.exec(5), systemd.syntax(7).
 struct SystemdUnit {
-  /// Its name without `.service`.
+  /// What decides the command and its environment, with the specifiers replaced.
+  struct Settings {
+    /// The variables, as `NAME=VALUE`.
+    var variables: [String]
+    /// The files of variables.
+    var variableFiles: [(path: String, isOptional: Bool)]
+    /// The working directory; nil if none is set.
+    var directory: String?
+    /// The command, with the names of variables still in it.
+    var words: [String]
+    /// Whether those are replaced.
+    var expands: Bool
+    /// Why the unit may have other settings.
+    var doubts: [String]
+  }
+
+  /// Variables that systemd sets itself.
+  private static let givenVariables =
+    ["HOME", "USER", "LOGNAME"]
+    + ["STATE", "RUNTIME", "CACHE", "LOGS", "CONFIGURATION", "CREDENTIALS"].map {
+      $0 + "_DIRECTORY"
+    }
+
+  /// Its name without `.service`; not that of an alias.
   let name: String
   /// Its file, and then its drop-ins in the order in which they count.
   let paths: [String]
   private let host: Host
   /// The values of each setting of the section `Service`; an empty value drops those before it.
-  private var settings: [String: [String]] = [:]
+  private var values: [String: [String]] = [:]
+  /// Its files and folders that cannot be read.
+  private var unreadPaths: [String] = []
 
   /// Reads a unit; nil if it has no file.
   ///
@@ -21,22 +46,60 @@ struct SystemdUnit {
   ///   - host: The machine.
   ///   - files: Its files.
   init?(_ given: String, file: String? = nil, host: Host, _ files: SettingFiles) {
-    let name = given.hasSuffix(".service") ? String(given.dropLast(8)) : given
+    let stem = given.hasSuffix(".service") ? String(given.dropLast(8)) : given
+    guard let main = file ?? Self.file(of: stem, host, files) else { return nil }
+    let target = files.realPath(main) ?? main
+    let real = target.fileName
+    // A link to another unit is an alias of that one; a link to a file elsewhere keeps its own name.
+    let isAlias =
+      real != main.fileName && real.hasSuffix(".service") && !real.contains("@")
+      && host.unitFolders.contains { files.realPath($0) == target.folder }
+    let name = isAlias ? String(real.dropLast(8)) : stem
     (self.name, self.host) = (name, host)
-    let template = name.firstIndex(of: "@").map { [String(name[...$0])] } ?? []
-    let names = ([name] + template).map { $0 + ".service" }
-    let usual = names.flatMap { name in host.unitFolders.map { $0 + "/" + name } }
-    guard let main = file ?? usual.first(where: { files.realPath($0) != nil }) else { return nil }
+    let folders = host.unitFolders + [main.folder]
+    let aliases = host.unitFolders.flatMap { folder in
+      files.names(in: folder).filter { alias in
+        alias.hasSuffix(".service") && !real.contains("@") && alias != real
+          && files.realPath(alias.below(folder))?.fileName == real
+      }
+    }
+    let stems = ([name] + aliases.map { String($0.dropLast(8)) }).map(Self.dropInStems)
     var dropIns: [String: String] = [:]
-    for folder in host.unitFolders + [main.folder] {
-      for own in (names + ["service"]).map({ "\(folder)/\($0).d" }) {
-        for file in files.names(in: own) where file.hasSuffix(".conf") && dropIns[file] == nil {
-          dropIns[file] = own + "/" + file
+    for names in stems.map({ $0.map { $0 + ".service.d" } }) + [["service.d"]] {
+      for own in folders.flatMap({ folder in names.map { $0.below(folder) } }) {
+        do throws(FileError) {
+          for file in try files.disk.list(own).map(\.name) where file.hasSuffix(".conf") {
+            dropIns[file] = dropIns[file] ?? file.below(own)
+          }
+        } catch {
+          if error != .notFound(path: own) { unreadPaths.append(own) }
         }
       }
     }
-    paths = [main] + dropIns.sorted { $0.key < $1.key }.map(\.value)
-    for path in paths { read(files.readableText(path) ?? "") }
+    // A link to /dev/null hides the drop-ins of its name.
+    paths =
+      [main]
+      + dropIns.sorted { $0.key < $1.key }.map(\.value).filter { files.realPath($0) != "/dev/null" }
+    for path in paths {
+      if let text = files.readableText(path) { read(text) } else { unreadPaths.append(path) }
+    }
+  }
+
+  /// Returns the file of a unit or of its template; nil if the host has none.
+  private static func file(of name: String, _ host: Host, _ files: SettingFiles) -> String? {
+    let template = name.firstIndex(of: "@").map { [String(name[...$0])] } ?? []
+    return ([name] + template).flatMap { own in host.unitFolders.map { "\($0)/\(own).service" } }
+      .first { files.realPath($0) != nil }
+  }
+
+  /// Returns the names whose drop-ins a unit gets: its own, its template's, and those up to a dash.
+  private static func dropInStems(of name: String) -> [String] {
+    let prefix = name.prefix { $0 != "@" }
+    let instance = String(name.dropFirst(prefix.count))
+    let dashes = prefix.indices.dropFirst().dropLast().filter { prefix[$0] == "-" }
+    return ([String(prefix)] + dashes.reversed().map { String(prefix[...$0]) }).flatMap { stem in
+      instance.isEmpty ? [stem] : [stem + instance, stem + "@"] + (stem == prefix ? [] : [stem])
+    }
   }
 
   /// Returns the services of a host whose commands name a program, each once.
@@ -48,11 +111,12 @@ struct SystemdUnit {
     let names = entries.compactMap { path -> String? in
       let name = path.hasSuffix(".service.d") ? String(path.fileName.dropLast(2)) : path.fileName
       guard name.hasSuffix(".service"), !name.hasSuffix("@.service") else { return nil }
-      let text = files.readableText(path) ?? ""
-      guard programs.contains(where: { name.contains($0) || text.contains($0) }) else { return nil }
+      guard programs.contains(where: { name.contains($0) }) || files.mentions(programs, in: path)
+      else { return nil }
       return path.hasSuffix(".d") || files.realPath(path)?.fileName == name ? name : nil
     }
     return Set(names).sorted().compactMap { SystemdUnit($0, host: host, files) }
+      .filter { files.realPath($0.paths[0]) != "/dev/null" }
   }
 
   private mutating func read(_ text: String) {
@@ -70,7 +134,7 @@ struct SystemdUnit {
       let (key, value) = (
         Self.trimmed(whole[..<equals]), Self.trimmed(whole[equals...].dropFirst())
       )
-      settings[key] = value.isEmpty ? [] : settings[key, default: []] + [value]
+      if value.isEmpty { values[key] = [] } else { values[key, default: []].append(value) }
     }
   }
 
@@ -98,52 +162,78 @@ struct SystemdUnit {
     return result
   }
 
+  /// Returns the settings that the files show.
+  func settings() throws(DeploymentError) -> Settings {
+    let lines = values["ExecStart"] ?? []
+    guard lines.count == 1 || !unreadPaths.isEmpty else {
+      throw DeploymentError(paths[0], "the unit has no ExecStart, or several")
+    }
+    let line = lines.last ?? ""
+    let prefix = line.prefix { "@-:+!".contains($0) }
+    var words = quotedWords(String(line.dropFirst(prefix.count))).map(specified)
+    if prefix.contains("@"), words.count > 1 { words.remove(at: 1) }
+    return Settings(
+      variables: values["Environment", default: []].flatMap(quotedWords).map(specified),
+      variableFiles: values["EnvironmentFile", default: []].map {
+        (specified(String($0.trimmingPrefix("-"))), $0.hasPrefix("-"))
+      },
+      directory: values["WorkingDirectory"]?.last.map { specified(String($0.trimmingPrefix("-"))) },
+      words: words,
+      expands: !prefix.contains(":"),
+      doubts: unreadPaths.map { "\(shown($0)) cannot be read as text in UTF-8" }
+    )
+  }
+
   /// Returns the environment of the service, and its command; the variables in it are replaced.
-  func command(_ files: SettingFiles) throws -> (start: ServerStart, words: [String]) {
+  func command(_ files: SettingFiles, as loaded: LoadedUnit? = nil) throws
+    -> (start: ServerStart, words: [String])
+  {
+    let own = try settings()
+    let settings = loaded?.settings(for: own) ?? own
     var start = ServerStart()
     start.sources = paths.map { ServerStart.Source(path: $0, form: .other) }
-    let directory = settings["WorkingDirectory"]?.last.map {
-      specified(String($0.trimmingPrefix("-")))
-    }
-    start.directory = directory == "~" ? nil : directory ?? "/"
-    for word in settings["Environment", default: []].flatMap(quotedWords) {
-      if let (name, value) = specified(word).assignment { start.variables[name] = value }
+    start.doubts = settings.doubts
+    start.directory = settings.directory == "~" ? nil : settings.directory ?? "/"
+    let passed = values["PassEnvironment", default: []].flatMap(quotedWords)
+    for name in Self.givenVariables + passed { start.variables[name] = .unknown }
+    for (name, value) in settings.variables.compactMap(\.assignment) {
+      start.variables[name] = value
     }
     // A file counts more than `Environment=`, wherever it is named.
-    for setting in settings["EnvironmentFile", default: []] {
-      let path = specified(String(setting.trimmingPrefix("-")))
-      if path.isUnknown || path.contains("*") {
+    for (path, isOptional) in settings.variableFiles {
+      if path.isUnknown || path.contains(where: "*?[".contains) {
         start.doubts.append("the name of an EnvironmentFile is not known")
-      } else if try !setting.hasPrefix("-") || files.disk.exists(path) {
+      } else if try !isOptional || files.disk.exists(path) {
         try start.read(path, by: .systemd, files)
       }
     }
-    for name in settings["UnsetEnvironment", default: []].flatMap(quotedWords) {
-      start.variables[name] = nil
+    for word in values["UnsetEnvironment", default: []].flatMap(quotedWords) {
+      let (name, value) = word.assignment ?? (word, start.variables[word] ?? "")
+      if start.variables[name] == value { start.variables[name] = nil }
     }
-    if ["RootDirectory", "RootImage", "BindPaths"].contains(where: { settings[$0]?.first != nil }) {
-      start.mounts = []
-    }
-    guard let lines = settings["ExecStart"], lines.count == 1 else {
-      throw DeploymentError(paths[0], "the unit has no ExecStart, or several")
-    }
-    let prefix = lines[0].prefix { "@-:+!".contains($0) }
-    var words = quotedWords(String(lines[0].dropFirst(prefix.count))).map(specified)
-    if prefix.contains("@"), words.count > 1 { words.remove(at: 1) }
-    guard !prefix.contains(":") else { return (start, words) }
-    return (start, words.flatMap { Self.expanded($0, start.variables) })
+    let moving = ["RootDirectory", "RootImage", "BindPaths", "MountImages"]
+    if moving.contains(where: { values[$0]?.first != nil }) { start.mounts = [] }
+    guard settings.expands else { return (start, settings.words) }
+    var budget = ExpansionBudget()
+    return (start, settings.words.flatMap { Self.expanded($0, start.variables, &budget) })
   }
 
   /// Replaces `$NAME` as a word of its own by any number of words, and `${NAME}` in any word.
-  private static func expanded(_ word: String, _ variables: [String: String]) -> [String] {
+  private static func expanded(
+    _ word: String,
+    _ variables: [String: String],
+    _ budget: inout ExpansionBudget
+  ) -> [String] {
     if word.hasPrefix("$"), word.unicodeScalars.dropFirst().allSatisfy(\.isOfName) {
-      return quotedWords(variables[String(word.dropFirst())] ?? "")
+      return quotedWords(budget.take(variables[String(word.dropFirst())] ?? ""))
     }
     var (result, rest) = ("", word[...])
     while let letter = rest.popFirst() {
-      let name = rest.dropFirst().prefix { $0 != "}" }
-      if letter == "$", rest.first == "{", !name.contains(":") {
-        result += variables[String(name)] ?? ""
+      if letter == "$", rest.first == "{",
+        case let name = rest.dropFirst().prefix(while: { $0 != "}" }),
+        !name.contains(":")
+      {
+        result += budget.take(variables[String(name)] ?? "")
         rest = rest.dropFirst(name.count + 2)
       } else {
         result.append(letter)
@@ -153,15 +243,24 @@ struct SystemdUnit {
     return [result]
   }
 
-  /// Returns what the service hands to etcd.
-  func start(_ files: SettingFiles) throws -> ServerStart {
-    var (start, words) = try command(files)
+  /// Returns what the service hands to etcd, by its files or by what systemd has loaded.
+  func start(_ files: SettingFiles, as loaded: LoadedUnit? = nil) throws -> ServerStart {
+    var (start, words) = try command(files, as: loaded)
     try start.run(words, files)
     // A command before the start may write the files that the server reads.
-    let before = settings["ExecStartPre", default: []].flatMap(quotedWords)
+    let before = values["ExecStartPre", default: []].flatMap(quotedWords)
     for source in start.sources where before.contains(where: { $0.contains(source.path) }) {
       start.doubts.append("ExecStartPre may write \(shown(source.path))")
     }
     return start
+  }
+
+  /// Returns the start by the files, beside that by the systemd of the host if that has the unit.
+  func resolution(_ files: SettingFiles) throws -> Resolution {
+    var found = Resolution(try start(files), .systemd(unit: name))
+    guard let loaded = LoadedUnit(name, host: host, files) else { return found }
+    found.take(try start(files, as: loaded), of: "what systemd has loaded")
+    try found.compare(withProcess: loaded.processID, on: host, files)
+    return found
   }
 }
