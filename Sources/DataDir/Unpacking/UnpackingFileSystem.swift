@@ -36,7 +36,7 @@ package final class UnpackingFileSystem: Sendable {
     (remote, self.isCanceled) = (RemoteFileSystem(version: version), isCanceled)
   }
 
-  /// Unpacks a file, or reads a pipe to its end; any other path stays as it is.
+  /// Unpacks a file, reads a pipe to its end, or holds a deleted file; other paths stay as they are.
   ///
   /// A path may lead into an archive, as `backups.tar/1.db` does. If unpacking fails, every later
   /// use of the path throws the reason.
@@ -45,7 +45,25 @@ package final class UnpackingFileSystem: Sendable {
   package func unpack(_ path: String, progress: any ProgressSink) -> String? {
     guard RemotePath(path) == nil else { return nil }
     let outer = archive(around: path).flatMap { unpack($0, progress: progress) }
-    return unpackFile(path, progress: progress) ?? outer
+    return holdIfDeleted(path, progress: progress) ?? unpackFile(path, progress: progress) ?? outer
+  }
+
+  /// Keeps a deleted file at its path in `/proc`; returns a remark if the path is such a file.
+  private func holdIfDeleted(_ path: String, progress: any ProgressSink) -> String? {
+    guard !isUnpacked(path), !SequentialInput.isPipe(path) else { return nil }
+    var remark = "\(path): this file is deleted, and is gone when its process ends"
+    let tree: Result<ArchiveTree, FileError>
+    do {
+      guard let file = try DeletedFile(path, on: disk, progress: progress) else { return nil }
+      tree = .success(ArchiveTree(.init(.file, file.content)))
+      if file.isInUse { remark += "; read as of its last commit, without the later writes of etcd" }
+    } catch {
+      tree = .failure(
+        error as? FileError ?? .failed(path: path, operation: "copy", reason: "\(error)")
+      )
+    }
+    mounts.withLock { $0.append(Mount(path: path.systemBytes, tree: tree, command: nil)) }
+    return remark
   }
 
   /// Returns the beginning of a path that is a file; nil if there is none.
