@@ -55,14 +55,14 @@ struct DamagedCopyTests {
         bytes[range.upperBound - 1] ^= 1
       }
     }
-    for command in ["snap backup m new", "db defrag m --output new"] {
-      let run = try folder.run("assay \(command) 2>&1")
-      #expect(run.status == 4 && run.output.contains("differ from the WAL"), "\(run)")
+    let run = try folder.run("assay db defrag m --output new 2>&1")
+    #expect(run.status == 4 && run.output.contains("differ from the WAL"), "\(run)")
+    // These replay the WAL instead, so the user has the right role.
+    for (name, command) in [("a", "export m --as db --output"), ("b", "snap backup m")] {
+      try #require(try folder.run("assay \(command) \(name).db").status == 0)
+      try folder.restore(name + ".db", as: name)
+      #expect(try folder.start(name).control("user", "get", "alice").contains("Roles: reader\n"))
     }
-    // `export` replays the WAL instead, so the user has the right role.
-    try #require(try folder.run("assay export m --as db --output new.db").status == 0)
-    try folder.restore("new.db", as: "new")
-    #expect(try folder.start("new").control("user", "get", "alice").contains("Roles: reader\n"))
   }
 
   @Test func `an export takes a value that has changed in the database from the WAL`() throws {

@@ -18,8 +18,9 @@ extension Command {
       database, the entries of the WAL that it lacks, and a sha256 checksum. etcdctl, etcdutl
       and `assay snap restore` accept it. PATH is only read.
 
-      Nothing is written if writes may be missing that a client was told had succeeded, for
-      example because the WAL is damaged; --accept-loss writes what there is. Other members of
+      A damaged member is backed up if `assay repair` proves that nothing is lost. That needs
+      room for a repaired copy beside FILE. Otherwise nothing is written if writes may be missing
+      that a client was told had succeeded; --accept-loss writes what there is. Other members of
       the cluster can have later writes: compare them with `assay verify PATH PATH...`, and
       back up the one that is ahead.
 
@@ -59,59 +60,20 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
 }
 
 private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let disk = userFiles
-  let target = arguments.one(backupFile)
   try Command.snapBackup.keepOutsideSources(arguments.all(backupFile), arguments)
-  if arguments.namesHistory {
-    let (path, log) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
-    let keys = try output.state(of: path, walDirectory: log, arguments)
-    try output.describeV2Keys(in: try DataDirLayout(path, walDirectory: log, on: disk))
-    guard keys.damage.isEmpty || output.accepts(loss: arguments.has(acceptLoss)) else {
-      return .errorsFound
-    }
-    guard !target.isEmpty else {
-      output.line("nothing was written: give the FILE to write")
-      return .clean
-    }
-    try ExportedDatabase(on: disk, runner: ThreadRunner(), progress: output.progress)
-      .write(keys, to: target)
-    output.line("wrote \(target) at revision \(keys.revision), synced and verified")
-    return .clean
-  }
-  do {
-    let source = try CheckedDatabase(
-      arguments.one(.dataDirectory),
-      walDirectory: arguments.text(.logDirectory),
-      on: disk,
-      runner: ThreadRunner(),
-      acceptsLoss: arguments.has(acceptLoss),
-      progress: output.progress
-    )
-    defer { source.close() }
-    let backup = try DatabaseBackup(
-      of: source,
-      on: disk,
-      runner: ThreadRunner(),
-      progress: output.progress
-    )
-    let lacksWrites = output.describeLosses(backup.log, source)
-    try output.describeV2Keys(in: source.layout)
-    guard !lacksWrites || output.accepts(loss: arguments.has(acceptLoss)) else {
-      return .errorsFound
-    }
-    guard !target.isEmpty else {
-      output.line("the database is sound; nothing was written: give the FILE to write")
-      return .clean
-    }
-    output.describe(try backup.write(to: target), target)
-    return .clean
-  } catch let refusal as DatabaseRefusal {
-    return try output.describe(refusal)
-  }
+  let backup = MemberBackup(
+    path: arguments.one(.dataDirectory),
+    walDirectory: arguments.text(.logDirectory),
+    target: arguments.all(backupFile).first,
+    acceptsLoss: arguments.has(acceptLoss),
+    arguments: arguments,
+    output: output
+  )
+  return try arguments.namesHistory ? backup.writeKeys() : backup.writeLatest()
 }
 
 /// The lines that say that a result lacks the last write of the WAL.
-private let tornWriteWarning = [
+let tornWriteWarning = [
   "the WAL ends in a torn write, which is left out; without a power cut, writes that",
   "succeeded may be missing: compare with another member, with `assay verify`",
 ]
@@ -188,12 +150,12 @@ extension Output {
   }
 
   /// Says how many keys of the v2 API a backup of a directory leaves out.
-  fileprivate func describeV2Keys(in layout: DataDirLayout) throws {
+  func describeV2Keys(in layout: DataDirLayout) throws {
     if let keys = try v2Keys(in: layout, self) { line("a backup leaves out \(keys)") }
   }
 
   /// Says what a backup holds.
-  fileprivate func describe(_ summary: BackupSummary, _ target: String) {
+  func describe(_ summary: BackupSummary, _ target: String) {
     describeEntries(summary)
     line("wrote \(target) at revision \(summary.revision), synced and verified")
     for error in summary.keptErrors { line("it has an error of the database: \(error)") }
