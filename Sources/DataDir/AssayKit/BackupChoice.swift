@@ -13,8 +13,11 @@ struct BackupChoice {
   private let limits: Limits
   /// The paths to verify.
   private(set) var paths: [String] = []
-  /// The folders that were named, each with its backups, the newest first.
-  private var folders: [(path: String, backups: [String])] = []
+  /// The folders that were named.
+  private var folders: [BackupFolder] = []
+
+  /// Greatest time between a backup and a copy of it that the same job makes.
+  private static let copySecondsMax: Int64 = 600
 
   /// Looks into the folders among some paths.
   ///
@@ -26,9 +29,9 @@ struct BackupChoice {
       if needsFolder || limits.ageSecondsMax != nil,
         try assay.fileSystem.status(path).kind == .directory, !assay.fileSystem.isUnpacked(path)
       {
-        let backups = try BackupFolder(path, on: assay.fileSystem).paths
-        folders.append((path, backups))
-        paths.append(backups[0])
+        let folder = try BackupFolder(path, assay)
+        folders.append(folder)
+        paths.append(folder.newest)
       } else if needsFolder, try Digest(at: path, on: assay.fileSystem) == nil {
         throw AssayError(description: "\(shown(path)): not a folder of backups")
       } else {
@@ -40,27 +43,23 @@ struct BackupChoice {
   /// Adds what is known of each path, and the limits that it exceeds.
   func complete(_ result: inout Verification) throws {
     result.notes.insert(
-      contentsOf: folders.map { "\($0.path): checked \($0.backups[0]) in it" },
+      contentsOf: folders.map { "\($0.path): checked \($0.newest) in it" },
       at: 0
     )
     if !limits.kinds.isEmpty { result.exceededLimits = [] }
     for report in result.reports {
-      let folder = folders.first { (report.path + "/").hasPrefix($0.backups[0] + "/") }
-      let written = modifiedSeconds(of: folder?.backups[0] ?? report.path)
+      let folder = folders.first { (report.path + "/").hasPrefix($0.newest + "/") }
+      let written = modifiedSeconds(of: folder?.newest ?? report.path)
       if limits.ageSecondsMax != nil, written == nil {
         throw AssayError(description: "\(shown(report.path)): --max-age needs the file of a backup")
       }
       let named = folder?.path ?? result.namedPaths[report.path] ?? report.path
       result.targets.append(Verification.Target(report, named: named, writtenSeconds: written))
-      let earlier =
-        limits.keyDropPercentMax == nil
-        ? nil : firstCounted(of: folder?.backups.dropFirst() ?? [], &result)
+      let earlier = folder.flatMap {
+        limits.keyDropPercentMax == nil ? nil : counted(before: report, in: $0, &result)
+      }
       let age = written.map { ThisProcess.timeOfDayMilliseconds / 1_000 - $0 }
       result.exceededLimits? += limits.exceeded(by: report, ageSeconds: age, earlier: earlier)
-      if limits.keyDropPercentMax != nil, earlier == nil, folder?.backups.count ?? 0 > 1 {
-        let text = "the keys of no earlier backup can be counted"
-        result.exceededLimits?.append(ExceededLimit(kind: .keyDrop, path: report.path, text: text))
-      }
     }
   }
 
@@ -76,19 +75,41 @@ struct BackupChoice {
     }
   }
 
-  /// Returns the first backup whose keys can be counted; adds a note if there is none.
-  private func firstCounted(of backups: ArraySlice<String>, _ result: inout Verification) -> (
-    path: String, keyCount: Int
-  )? {
-    for path in backups {
+  /// Returns the backup before the newest one whose keys can be counted, or says why there is none.
+  private func counted(
+    before report: TargetReport,
+    in folder: BackupFolder,
+    _ result: inout Verification
+  )
+    -> (path: String, keyCount: Int)?
+  {
+    var (original, hasUncounted) = (folder.newest, false)
+    for path in folder.earlier {
       assay.unpack([path])
-      let keys = Result {
+      let read = Result {
         try ExportedKeys(ofDatabase: path, .all, in: assay.fileSystem, progress: assay.progress)
       }
-      if case .success(let keys) = keys, keys.damage.isEmpty { return (path, keys.keys.count) }
-      result.remarks.append("\(path): its keys cannot be counted")
+      guard case .success(let keys) = read, keys.damage.isEmpty else {
+        result.remarks.append("\(path): its keys cannot be counted")
+        hasUncounted = true
+        continue
+      }
+      let isSame = keys.revision == report.facts.revision && keys.keys.count == report.facts.keys
+      guard isSame, isCopy(path, of: original) else { return (path, keys.keys.count) }
+      if BackupName(original).isAlias { original = path }
     }
     result.notes.append("no earlier backup to compare with")
+    if hasUncounted {
+      let text = "the keys of no earlier backup can be counted"
+      result.exceededLimits?.append(ExceededLimit(kind: .keyDrop, path: report.path, text: text))
+    }
     return nil
+  }
+
+  /// Whether two files with the same keys are one backup, and not two of an idle cluster.
+  private func isCopy(_ path: String, of original: String) -> Bool {
+    let times = [path, original].compactMap(modifiedSeconds)
+    return BackupName(path).isAlias || BackupName(original).isAlias
+      || times.count == 2 && abs(times[0] - times[1]) <= Self.copySecondsMax
   }
 }

@@ -180,6 +180,7 @@ package struct DataDirLayout: Equatable, Sendable {
     _ entries: [DirectoryEntry],
     on fileSystem: any FileSystem
   ) -> DataDirLayout? {
+    if BackupName.isOfKubespray(base, entries) { return nil }
     if hasDirectory("member", entries) {
       return member("\(base)/member", of: base, prefix: "member/")
     }
@@ -222,7 +223,7 @@ package struct DataDirLayout: Equatable, Sendable {
     _ entries: [DirectoryEntry],
     on fileSystem: any FileSystem
   ) -> Bool {
-    if hasDirectory("member", entries) { return true }
+    if hasDirectory("member", entries) { return !BackupName.isOfKubespray(path, entries) }
     let parts = ["wal", "snap"].filter { hasDirectory($0, entries) }
     guard parts.count == 1 else { return !parts.isEmpty }
     do throws(FileError) {

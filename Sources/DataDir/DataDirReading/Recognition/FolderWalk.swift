@@ -15,6 +15,8 @@ struct FolderWalk {
   /// Why a subfolder was not searched.
   enum Obstacle {
     case hidden, tooDeep, tooLarge
+    /// The `member` in a backup of kubespray.
+    case copyForV2
     case unreadable(FileError)
   }
 
@@ -38,7 +40,7 @@ struct FolderWalk {
   /// - Throws: `FileError` if the folder itself cannot be listed.
   init(_ root: String, entersHidden: Bool, on fileSystem: any FileSystem) throws(FileError) {
     (self.root, self.fileSystem) = (root, fileSystem)
-    var level = try fileSystem.list(root).map { Entry(name: $0.name, depth: 0, status: $0.status) }
+    var level = children(try fileSystem.list(root), of: root, named: "", depth: 0)
     _ = try markAsListed(root)
     while !level.isEmpty {
       level = level.flatMap { entry in
@@ -81,9 +83,22 @@ struct FolderWalk {
     guard folder.depth < Self.depthMax || content.isEmpty else { return skip(.tooDeep) }
     guard entryCount + content.count <= Self.entryCountMax else { return skip(.tooLarge) }
     entryCount += content.count
-    return content.map {
-      Entry(name: "\(folder.name)/\($0.name)", depth: folder.depth + 1, status: $0.status)
+    return children(content, of: path, named: folder.name + "/", depth: folder.depth + 1)
+  }
+
+  /// Returns the entries of a folder that are searched.
+  private mutating func children(
+    _ content: [DirectoryEntry],
+    of path: String,
+    named prefix: String,
+    depth: Int
+  ) -> [Entry] {
+    var content = content
+    if BackupName.isOfKubespray(path, content), content.contains(where: { $0.name == "member" }) {
+      content.removeAll { $0.name == "member" }
+      skipped.append((prefix + "member", .copyForV2))
     }
+    return content.map { Entry(name: prefix + $0.name, depth: depth, status: $0.status) }
   }
 }
 

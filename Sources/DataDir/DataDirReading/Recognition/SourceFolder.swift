@@ -121,7 +121,7 @@ package struct SourceFolder {
     let start = "\(shown(WALDirectory.join(root, name))): not searched, because"
     guard !isVolume else { return otherNames.append(name) }
     switch obstacle {
-    case .hidden: otherNames.append(name)
+    case .hidden, .copyForV2: otherNames.append(name)
     // Only root can read this folder, and every ext4 volume has one.
     case .unreadable where name.split(separator: "/").last == "lost+found": otherNames.append(name)
     case .unreadable(let error): failures.append(error.message)
@@ -136,7 +136,7 @@ package struct SourceFolder {
   /// Returns what a file is; nil if it is nothing of etcd's.
   ///
   /// A packed file may be a backup.
-  static func kind(ofFile path: String, on fileSystem: any FileSystem) throws(FileError)
+  package static func kind(ofFile path: String, on fileSystem: any FileSystem) throws(FileError)
     -> TargetKind?
   {
     do {

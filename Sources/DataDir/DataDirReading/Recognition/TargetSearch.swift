@@ -24,7 +24,7 @@ struct TargetSearch {
   private var backups: [String] = []
   /// Relative paths of the subfolders that were too deep, too large or unreadable.
   private var skippedNames: [String] = []
-  private var packed: (path: String, actual: ActualFormat)?
+  private var packed: (path: String, actual: ActualFormat, rank: (Int, Int64))?
   private var openedCount = 0
 
   /// Searches a folder.
@@ -56,18 +56,23 @@ struct TargetSearch {
 
   /// Adds a file to the backups if it is a database of etcd.
   private mutating func inspect(at path: String, _ byteCount: Int) throws(FileError) {
-    guard byteCount >= 8192, openedCount < Self.openedCountMax else { return }
+    // Two pages are the least for a database, but a compressed one can be much smaller.
+    let name = BackupName(path)
+    guard byteCount >= 8192 || byteCount > 0 && (name.isOfBackup || name.isPacked),
+      openedCount < Self.openedCountMax
+    else { return }
     openedCount += 1
     do {
       let kind = try LoneFile(path, on: fileSystem).kind(acceptsOtherPrograms: false)
       if kind == .database || kind == .backup { backups.append(path) }
     } catch {
-      guard packed == nil else { return }
       let head = try fileSystem.open(path).bytes(at: 0, byteCount: ActualFormat.headByteCount)
       guard let actual = ActualFormat(head: head, name: path), actual.remedy?.command != nil else {
         return
       }
-      packed = (path, actual)
+      // The last modified is named, but an archive of manifests never in place of a backup.
+      let rank = (name.isOfBackup ? 1 : 0, try fileSystem.details(path)?.modified ?? 0)
+      if packed.map({ $0.rank < rank }) ?? true { packed = (path, actual, rank) }
     }
   }
 
