@@ -77,9 +77,13 @@ struct DeployedPaths {
         // A host that is down does not keep the others from being verified.
         if RemotePath(path) == nil { throw error }
       }
-      paths += folder?.paths ?? [path]
+      let foreign = folder?.paths.filter(assay.isForeignArchive) ?? []
+      paths += folder?.paths.filter { !foreign.contains($0) } ?? [path]
       guard let folder else { continue }
-      remarks += Self.remark(on: path, "not used as a source", folder.otherNames)
+      let unused =
+        folder.otherNames
+        + foreign.map { $0.dropFirst(path.count).trimmingPrefix("/") }.map(String.init)
+      remarks += Self.remark(on: path, "not used as a source", unused)
       let text = "only the database is used, unless you name the directory"
       remarks += Self.remark(on: path, text, folder.copyNames)
       copies.merge(folder.copies) { first, _ in first }
