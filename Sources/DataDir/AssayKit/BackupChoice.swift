@@ -46,6 +46,7 @@ struct BackupChoice {
       contentsOf: folders.map { "\($0.path): checked \($0.newest) in it" },
       at: 0
     )
+    OlderBackup(assay, folders: folders).offer(in: &result)
     if !limits.kinds.isEmpty { result.exceededLimits = [] }
     for report in result.reports {
       let folder = folders.first { (report.path + "/").hasPrefix($0.newest + "/") }
