@@ -165,6 +165,7 @@ public struct Assay: Sendable {
       )
     report.addUnreadableSectors(of: files)
     report.addDataSetAside(on: files)
+    try report.addReclaimableSpace(on: files, progress: progress)
     if report.verdict != .errors { replay = nil }
     return (report, replay)
   }

@@ -130,6 +130,9 @@ package struct TargetReport: Sendable {
   /// The forecast for the release that its deployment starts; nil if that is not known.
   package var deployedStart: StartForecast?
 
+  /// Percent of the database that a compaction and a defragmentation free; nil without NOSPACE.
+  package var reclaimablePercent: Int?
+
   /// The digests that its rows were compared with.
   package var digests: [DigestUse] = []
 
