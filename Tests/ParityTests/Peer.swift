@@ -72,6 +72,9 @@ final class Peer {
   /// The path of one of its release's programs.
   func program(_ name: String) -> String { release.program(name) }
 
+  /// The id of its process.
+  var processID: Int32 { process.processIdentifier }
+
   /// Ends the server as a power cut would.
   func kill() {
     guard process.isRunning else { return }

@@ -182,6 +182,15 @@ extension MemberSite {
     // A learner answers none of these requests.
     let voters = members.filter { !$0.isLearner }
     let one = control(of: owner.map { $0.isLearner ? Array(voters.prefix(1)) : [$0] } ?? [])
+    if report.isFullOfLiveKeys, let percent = report.reclaimablePercent {
+      let disarm = one.command.adding(["alarm", "disarm"])
+      return [
+        RecoveryStep(
+          ["assay", "space", directory],
+          .findLargeKeys(percent: percent, disarm: disarm.text)
+        )
+      ]
+    }
     // With several endpoints, `etcdctl` may use a token before another member knows it.
     let isEachAlone = one.options.contains("--user=root") && voters.count > 1
     let defragmentations = (isEachAlone ? voters.map { [$0] } : [voters]).map {

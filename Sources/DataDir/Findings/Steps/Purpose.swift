@@ -54,6 +54,8 @@ package enum Purpose: Equatable, Sendable {
   case waitUntilServing
   /// Frees space in a running cluster.
   case compact, defragmentCluster, disarm
+  /// Shows what fills a database of which a compaction frees only so many percent.
+  case findLargeKeys(percent: Int, disarm: String)
 }
 
 extension Purpose {
@@ -189,7 +191,13 @@ extension Purpose {
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns free space to the disk; it fails for a member that is down"
     case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
+    case .findLargeKeys(let percent, let disarm): Self.largeKeysText(percent, disarm)
     }
+  }
+
+  private static func largeKeysText(_ percent: Int, _ disarm: String) -> String {
+    "shows which keys fill the database; a compaction would free only \(percent)%. Delete keys and "
+      + "verify again. Or raise --quota-backend-bytes on all members, and then run `\(disarm)`"
   }
 
   private static let startOfCopyText =
