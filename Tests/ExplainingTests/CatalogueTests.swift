@@ -40,7 +40,8 @@ struct CatalogueTests {
   @Test func `words in capitals in commands are known placeholders`() {
     let known: Set = [
       "DIR", "NEW", "NAME", "URL", "ID", "ENDPOINT", "CLUSTER", "BACKUP", "REVISION", "USER",
-      "CERT", "KEY", "CA", "CONTAINER", "NEWEST", "ETCDCTL_API",
+      "CERT", "KEY", "CA", "CONTAINER", "NEWEST", "ETCDCTL_API", "ENDPOINTS", "FILE", "HOST",
+      "PORT", "PEER", "OTHER", "RELEASE",
     ]
     let commands = explanations.flatMap { explanation in
       explanation.advice.flatMap(\.commands) + [explanation.check].compactMap(\.self)

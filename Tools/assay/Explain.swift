@@ -17,13 +17,15 @@ extension Command {
       nor do the numbers, ids, paths and times in a message.
 
       In a log, each kind of message is explained once: first those that ended the server,
-      the latest first, then the others by severity. Harmless ones are only listed.
+      the latest first, then the others by severity. Harmless ones are only listed. What
+      every member logs until its start succeeds, and after a signal to stop, is left out.
 
       Replace the words in capitals in the commands: DIR is the data directory, NEW a
-      directory that does not exist yet, ENDPOINT the client URL of a working member, and
-      NAME, URL and ID the name, peer URL and id of a member.
+      directory that does not exist yet, ENDPOINT the client URL of a working member,
+      ENDPOINTS those of all members, and NAME, URL and ID the name, peer URL and id of a
+      member. FILE, HOST, PORT and PEER, a peer URL, are those that the message names.
 
-      Exits with 0 if it has an explanation, even if that is a guess, and with 8 if not.
+      Exits with 0 if it has an explanation, and with 8 if the cause is not known.
       """,
     arguments: [text],
     options: [.writeOut],
@@ -54,7 +56,7 @@ private func explainText(_ arguments: ParsedArguments, _ output: Output) throws 
   case .simple, .table:
     for line in reading.lines(output.form()) { output.line(line) }
   }
-  return reading.isEmpty ? .unreadable : .clean
+  return reading.isUnderstood ? .clean : .unreadable
 }
 
 /// Reads standard input, a log file or the text of the command line.

@@ -15,6 +15,9 @@ package enum Subject: Sendable {
     }
   }
 
+  /// Whether every member logs it while it starts or stops.
+  var isPassing: Bool { ServerPhase.passingTroubles.contains(id) }
+
   /// The highest severity of its messages or findings.
   package var severity: Severity {
     switch self {
@@ -30,7 +33,7 @@ package struct Answer: Sendable {
   package let subject: Subject
   /// The recognized message; nil for a finding, and for a subject that was given by name.
   package let message: KnownMessage?
-  /// Whether the text is only similar to a known one.
+  /// Whether the text is only similar to a known one, or says what failed without a known cause.
   package let isGuess: Bool
   /// Highest level of the lines; nil if they have none.
   package private(set) var level: ServerLogLevel?
@@ -42,6 +45,9 @@ package struct Answer: Sendable {
   package private(set) var lastLine = 0
   /// Beginning of the last of these lines.
   package private(set) var line: [UInt8] = []
+
+  /// Whether a fault has ended the program with this message.
+  var endsProgram: Bool { level == .fatal && subject.severity > .notice }
 
   /// Greatest number of bytes of a line that are kept.
   private static let byteCountMax = 512
@@ -69,11 +75,33 @@ package struct Reading: Sendable {
   package var answers: [Answer] = []
   /// The last line that ended the program, if it is not in the catalogue.
   package var unknownEnd: (line: Int, text: [UInt8])?
-  /// Messages similar to that line, or to the whole text if nothing is known in it; best first.
+  /// The lines of level error that are not in the catalogue; nil without any.
+  package var unknownErrors: UnknownErrors?
+  /// Number of the last line in which the server began to serve clients; nil without any.
+  package var readyLine: Int?
+  /// Number of the line with the last start, if the server has not served clients since.
+  package var unfinishedStart: Int?
+  /// Messages similar to a single typed line in which nothing is known; best first.
   package var guesses: [Answer] = []
   /// Number of lines that were read.
   package var lineCount = 0
 
   /// Creates an empty reading.
   package init() {}
+
+  /// Whether the worst of the text is explained, or all of it is known to be harmless.
+  package var isUnderstood: Bool {
+    guard unknownEnd == nil, let worst = answers.first, !worst.isGuess else { return false }
+    return worst.subject.severity > .notice || unknownErrors == nil && unfinishedStart == nil
+  }
+}
+
+/// Lines of level error that are not in the catalogue.
+package struct UnknownErrors: Sendable {
+  /// Their number.
+  package let count: Int
+  /// Number of the last one.
+  package let line: Int
+  /// Its text.
+  package let text: [UInt8]
 }

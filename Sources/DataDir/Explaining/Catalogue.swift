@@ -11,6 +11,8 @@ package enum Catalogue {
     /// The explanation or finding that the text belongs to.
     var subject: Subject
 
+    /// What it says about an error.
+    var role: KnownMessage.Role { message?.role ?? .cause }
     /// Key that is equal for all texts with the same answer.
     var key: String { message == nil ? subject.id + " " + text : subject.id }
   }
@@ -36,8 +38,8 @@ package enum Catalogue {
     return Text(text: problem.title, subject: .finding(id: problem.id, rows: rows))
   }
 
-  /// Index that finds the texts in log lines.
-  static let index = MessageIndex(texts.map(\.text))
+  /// Index that finds the texts in log lines; the beginnings of the phases follow them.
+  static let index = MessageIndex(texts.map(\.text) + ServerPhase.beginnings.map(\.text))
   /// Index that finds the texts most similar to another one.
   static let nearest = NearestText(texts)
 

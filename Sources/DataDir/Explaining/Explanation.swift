@@ -12,7 +12,7 @@ package struct Explanation: Sendable {
   package let meaning: String
   /// Ids of the findings that `assay verify` reports in this case; may be empty.
   package let findings: [String]
-  /// A command that confirms it where `assay verify` cannot.
+  /// A command that shows the cause; without one, `assay verify` shows one of the findings.
   package let check: String?
   /// What to do, in the order to try.
   package let advice: [Advice]

@@ -10,16 +10,20 @@ package struct KnownMessage: Sendable {
     case system = "the system"
     /// Kubernetes, or a distribution of it.
     case kubernetes = "Kubernetes"
+    /// A store that some distributions of Kubernetes use in place of etcd.
+    case otherStore = "dqlite, SQLite or kine"
   }
 
   /// What a message says about an error, compared with others in the same line.
-  package enum Role: Int, Sendable {
+  package enum Role: Comparable, Sendable {
     /// It says only that the program failed, such as an index out of range.
     case symptom
     /// It says what the program was doing when the error occurred.
     case context
     /// It says what is wrong.
     case cause
+    /// It says that the line is about another store than etcd, whatever else it says.
+    case origin
   }
 
   /// The text, with `…` for parts that vary; numbers need no `…`.

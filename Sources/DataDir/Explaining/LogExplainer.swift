@@ -20,17 +20,23 @@ package struct LogExplainer {
   private let texts = Catalogue.texts
   private var index = Catalogue.index
   /// Answers so far; all texts with the same key share one.
-  private var answers: [Answer] = []
-  private var places: [String: Int] = [:]
+  private var answers: [String: Answer] = [:]
   private var unknownEnd: (line: Int, text: [UInt8])?
+  private var unknownErrors: UnknownErrors?
+  private var phase: ServerPhase?
+  /// What was found before the server began its last start.
+  private var beforeStart: (answers: [String: Answer], unknownErrors: UnknownErrors?) = ([:], nil)
+  private var readyLine: Int?
+  private var unfinishedStart: Int?
   private var lineCount = 0
   /// The start of a line that is not complete yet.
   private var rest: [UInt8] = []
   /// The line that ended the program, with the part of the stack trace that was read.
   private var lastWords: [UInt8] = []
   private var lastWordsLine = 0
-  /// Beginning of the text, for guesses if nothing is recognized.
-  private var beginning: [UInt8] = []
+  private var areLastWordsOfEtcd = false
+  /// Beginning of the first line, unless etcd has logged it, because it may have typing errors.
+  private var typed: [UInt8] = []
 
   /// Creates an explainer that has read nothing.
   package init() {}
@@ -39,9 +45,6 @@ package struct LogExplainer {
   ///
   /// - Complexity: O(*n*) in the number of bytes
   package mutating func take(_ piece: [UInt8]) {
-    if beginning.count < NearestText.byteCountMax {
-      beginning += piece.prefix(NearestText.byteCountMax - beginning.count)
-    }
     let bytes = rest.isEmpty ? piece : rest + piece
     var start = 0
     var offset = 0
@@ -62,33 +65,36 @@ package struct LogExplainer {
     rest = []
     endLastWords()
     var reading = Reading()
-    reading.answers = answers.sorted(by: Self.matters)
-    reading.lineCount = lineCount
-    let lastEnd = answers.filter { $0.level == .fatal }.map(\.lastLine).max() ?? 0
-    if let unknownEnd, unknownEnd.line > lastEnd {
-      reading.unknownEnd = unknownEnd
-      reading.guesses = Catalogue.nearest.answers(to: unknownEnd.text)
-    } else if answers.isEmpty {
-      reading.guesses = Catalogue.nearest.answers(to: beginning)
-    }
+    reading.answers = answers.values.sorted(by: Self.matters)
+    (reading.lineCount, reading.readyLine) = (lineCount, readyLine)
+    (reading.unknownErrors, reading.unfinishedStart) = (unknownErrors, unfinishedStart)
+    let lastEnd = answers.values.filter(\.endsProgram).map(\.lastLine).max() ?? 0
+    if let unknownEnd, unknownEnd.line > lastEnd { reading.unknownEnd = unknownEnd }
+    if answers.isEmpty, lineCount == 1 { reading.guesses = Catalogue.nearest.answers(to: typed) }
     return reading
   }
 
   /// Returns whether an answer is sorted before another one.
   ///
-  /// Messages that ended the program come first, then the others by severity; the latest first.
+  /// Messages that ended the program come first, then the others by severity, and causes before their
+  /// usual consequences; the latest first.
   private static func matters(_ left: Answer, _ right: Answer) -> Bool {
-    let ends = (left.level == .fatal, right.level == .fatal)
-    if ends.0 != ends.1 { return ends.0 }
-    if !ends.0, left.subject.severity != right.subject.severity {
-      return left.subject.severity > right.subject.severity
+    if left.endsProgram != right.endsProgram { return left.endsProgram }
+    if !left.endsProgram {
+      if left.subject.severity != right.subject.severity {
+        return left.subject.severity > right.subject.severity
+      }
+      if left.isGuess != right.isGuess { return right.isGuess }
+      if left.subject.isPassing != right.subject.isPassing { return right.subject.isPassing }
     }
     return left.lastLine > right.lastLine
   }
 
   private mutating func read(_ bytes: [UInt8], _ line: Range<Int>) {
     lineCount += 1
-    let level = ServerLogLevel(bytes, line)
+    let form = ServerLogLevel.read(bytes, line)
+    let (level, isOfEtcd) = (form?.level, form?.isOfEtcd ?? false)
+    if lineCount == 1, !isOfEtcd { typed = Array(bytes[line].prefix(NearestText.byteCountMax)) }
     if !lastWords.isEmpty {
       // Lines of a stack trace have no level, except for panics in it. A line with a level belongs
       // to the log of the next start.
@@ -104,9 +110,9 @@ package struct LogExplainer {
     }
     if level == .fatal {
       lastWords = Array(bytes[line])
-      lastWordsLine = lineCount
+      (lastWordsLine, areLastWordsOfEtcd) = (lineCount, isOfEtcd)
     } else {
-      judge(bytes, line, level, number: lineCount)
+      judge(bytes, line, level, isOfEtcd: isOfEtcd, number: lineCount)
     }
   }
 
@@ -121,7 +127,15 @@ package struct LogExplainer {
   }
 
   private mutating func endLastWords() {
-    if !lastWords.isEmpty { judge(lastWords, lastWords.indices, .fatal, number: lastWordsLine) }
+    if !lastWords.isEmpty {
+      judge(
+        lastWords,
+        lastWords.indices,
+        .fatal,
+        isOfEtcd: areLastWordsOfEtcd,
+        number: lastWordsLine
+      )
+    }
     lastWords = []
   }
 
@@ -130,43 +144,77 @@ package struct LogExplainer {
     _ bytes: [UInt8],
     _ line: Range<Int>,
     _ level: ServerLogLevel?,
+    isOfEtcd: Bool,
     number: Int
   ) {
-    guard let best = best(of: index.matches(in: bytes, line), level) else {
+    let matches = index.matches(in: bytes, line)
+    for match in matches where match.message >= texts.count {
+      enter(ServerPhase.beginnings[match.message - texts.count].phase, line: number)
+    }
+    let text = best(of: matches.filter { $0.message < texts.count }, level, isOfEtcd: isOfEtcd)
+    let isOfStop = phase == .stopping && isOfEtcd && level != .fatal
+    guard let text else {
       if level == .fatal { unknownEnd = (number, Array(bytes[line])) }
+      if level == .error, !isOfStop {
+        let count = (unknownErrors?.count ?? 0) + 1
+        unknownErrors = UnknownErrors(count: count, line: number, text: Array(bytes[line]))
+      }
       return
     }
-    let text = texts[best]
-    let place = places[text.key] ?? answers.count
-    if place == answers.count {
-      places[text.key] = place
-      answers.append(Answer(text.subject, message: text.message))
+    if isOfStop, text.subject.isPassing { return }
+    // A line that does not name its cause must not count as one that does.
+    let isGuess = text.role < .cause
+    let new = Answer(text.subject, message: text.message, isGuess: isGuess)
+    answers[text.key + (isGuess ? "?" : ""), default: new].add(
+      bytes[line],
+      number: number,
+      level: level
+    )
+  }
+
+  /// Begins a phase; a start that succeeds ends the troubles that every start has.
+  private mutating func enter(_ next: ServerPhase, line: Int) {
+    if next == .starting { (beforeStart, unfinishedStart) = ((answers, unknownErrors), line) }
+    if next == .serving { (readyLine, unfinishedStart) = (line, nil) }
+    if next == .serving, phase == .starting {
+      answers = answers.filter { !$0.value.subject.isPassing }
+        .merging(beforeStart.answers) { later, _ in later }
+      unknownErrors = beforeStart.unknownErrors
     }
-    answers[place].add(bytes[line], number: number, level: level)
+    phase = next
   }
 
   /// Returns the message that says best what is wrong, of all messages in a line.
   ///
-  /// - If one message contains another, the longer one is taken.
+  /// - If one message contains another, the longer one is taken, unless it only quotes a cause.
   /// - A cause is preferred to a context or symptom. Of several causes the last one is taken,
   ///   because Go programs put the innermost error at the end.
-  /// - In lines of level info or debug only the server's own messages are taken: such lines also
-  ///   print settings and requests, which may contain any words.
-  private func best(of matches: [MessageIndex.Match], _ level: ServerLogLevel?) -> Int? {
-    let isCourse = level.map { $0 <= .info } ?? false
-    let matches = matches.filter { !isCourse || texts[$0.message].message?.program == .server }
-    let outermost = matches.filter { match in !matches.contains { $0.covers(match) } }
-    let role = { (match: MessageIndex.Match) in
-      (texts[match.message].message?.role ?? .cause).rawValue
+  /// - etcd's lines of level info or debug also print settings and requests, which may contain any
+  ///   words. There only the server's own messages are taken, unless one of them announces an error.
+  ///   Other programs, such as k3s, log errors at any level.
+  private func best(of all: [MessageIndex.Match], _ level: ServerLogLevel?, isOfEtcd: Bool)
+    -> Catalogue.Text?
+  {
+    func role(_ match: MessageIndex.Match) -> KnownMessage.Role { texts[match.message].role }
+    var matches = all.filter { !isOfEtcd || role($0) != .origin }
+    if isOfEtcd, level ?? .fatal <= .info {
+      let own = matches.filter { texts[$0.message].message?.program == .server }
+      if !own.contains(where: { role($0) == .context }) { matches = own }
+    }
+    let outermost = matches.filter { match in
+      !matches.contains { $0.covers(match) && (role($0) >= role(match) || !$0.hasGap) }
     }
     return outermost.max { left, right in
       (role(left), left.words.lowerBound, left.wordCount)
         < (role(right), right.words.lowerBound, right.wordCount)
-    }?.message
+    }.map { texts[$0.message] }
   }
 }
 
 extension MessageIndex.Match {
+  /// Whether other words stand between its parts.
+  fileprivate var hasGap: Bool { words.count > wordCount }
+
   /// Returns whether another match lies inside this one and has fewer words.
   fileprivate func covers(_ other: Self) -> Bool {
     wordCount > other.wordCount && words.lowerBound <= other.words.lowerBound

@@ -13,6 +13,8 @@ struct NearestText {
   private static let allowance = 30.0
   /// Least share of the weight of one of the texts that both must have in common.
   private static let shareMin = 0.5
+  /// Least share of the given text; a long one has some words in common with many short messages.
+  private static let ownShareMin = 0.4
   /// Least score of further answers, as a part of the best score.
   private static let nearlyAsGood = 0.8
   private static let answerCountMax = 4
@@ -47,7 +49,9 @@ struct NearestText {
     }
     let near = shared.indices.compactMap { place -> (score: Double, place: Int)? in
       let shares = [weightSums[place], sum].map { shared[place] / ($0 + Self.allowance) }
-      return max(shares[0], shares[1]) < Self.shareMin ? nil : (shares[0] + shares[1], place)
+      let isNear =
+        max(shares[0], shares[1]) >= Self.shareMin && shared[place] >= sum * Self.ownShareMin
+      return isNear ? (shares[0] + shares[1], place) : nil
     }.sorted { ($1.score, $0.place) < ($0.score, $1.place) }
     var answers: [Answer] = []
     for (score, place) in near where score >= Self.nearlyAsGood * (near.first?.score ?? 0) {

@@ -18,38 +18,46 @@ package enum ServerLogLevel: Int, Comparable, Sendable {
   /// Number of bytes to search at the beginning of a line, where the level is.
   private static let byteCountMax = 512
 
-  /// Reads the level of a line; nil if it has none.
+  /// Reads the level of a line, and whether it has one of etcd's own formats; nil if it has no level.
   ///
-  /// Known formats are zap's JSON and console formats, capnslog (`C | `), klog (`F0312 …`),
-  /// `level=fatal`, and panics of Go programs (`panic: `, `fatal error: `). Each may follow any
-  /// prefix of journalctl, kubectl or a container runtime.
+  /// etcd's formats are zap's JSON and console formats, capnslog (`C | `), and `WARNING: ` of its
+  /// libraries. Others are klog (`F0312 …`), `level=fatal`, `[INFO]`, and panics of Go programs
+  /// (`panic: `, `fatal error: `). Each may follow any prefix of journalctl, kubectl or a container
+  /// runtime. If another program quotes a line of zap, that line decides.
   ///
   /// - Complexity: O(1)
-  init?(_ bytes: [UInt8], _ line: Range<Int>) {
-    let line = line.lowerBound..<min(line.upperBound, line.lowerBound + Self.byteCountMax)
+  static func read(_ bytes: [UInt8], _ line: Range<Int>) -> (level: Self, isOfEtcd: Bool)? {
+    let line = line.lowerBound..<min(line.upperBound, line.lowerBound + byteCountMax)
+    var outer: Self?
     var named = false
     var start = line.lowerBound
     while start < line.upperBound {
-      guard Self.isLetter(bytes[start]) else {
+      guard isLetter(bytes[start]) else {
         start += 1
         continue
       }
       var end = start + 1
-      while end < line.upperBound, Self.isLetter(bytes[end]) { end += 1 }
-      let word = Self.lowercased(bytes, start..<end)
+      while end < line.upperBound, isLetter(bytes[end]) { end += 1 }
+      let word = lowercased(bytes, start..<end)
       let before = start > line.lowerBound ? bytes[start - 1] : 0x20
-      if let level = Self.names[word], named || Self.standsAlone(bytes, start..<end, line) {
-        self = level
-        return
-      }
-      if word.count == 1, before <= 0x20, let level = Self.letter(bytes, start, line) {
-        self = level
-        return
+      if named, let level = names[word] {
+        if before == UInt8(ascii: "\"") { return (level, true) }
+        outer = outer ?? level
+      } else if outer == nil, let level = names[word], standsAlone(bytes, start..<end, line) {
+        let isCapitals = bytes[start..<end].allSatisfy { $0 < UInt8(ascii: "a") }
+        if before == UInt8(ascii: "\t") && bytes[end] == before { return (level, true) }
+        if isCapitals, before != UInt8(ascii: "[") { return (level, true) }
+        outer = level
+      } else if outer == nil, word.count == 1, before <= 0x20,
+        let level = letter(bytes, start, line)
+      {
+        if bytes[end] == 0x20 { return (level, true) }
+        outer = level
       }
       named = word == "level" || word == "severity"
       start = end
     }
-    return nil
+    return outer.map { ($0, false) }
   }
 
   private static let names: [String: ServerLogLevel] = [

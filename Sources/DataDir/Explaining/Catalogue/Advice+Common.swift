@@ -65,6 +65,13 @@ extension Advice {
     loses: "the history before REVISION, but no current key"
   )
 
+  /// For a database that is too large for etcd to start.
+  static let shrinkStopped = Advice(
+    "If the database has many free pages, write a smaller copy of the stopped member, and start etcd "
+      + "with that. NEW needs a disk with room.",
+    ["assay space DIR", "assay db defrag DIR --output NEW"]
+  )
+
   /// For a full disk.
   static let freeDisk = Advice(
     "Free space on the disk: move other files, old backups, `*.broken` files and `db.tmp.*` away, "
@@ -97,7 +104,7 @@ extension Advice {
       + "other. If too many are lost for good, stop the rest, and verify every directory that is "
       + "left, even a single one or one that does not start: `assay verify DIR [ssh://HOST/DIR]...` "
       + "says how to go on.",
-    ["etcdctl --endpoints ENDPOINT endpoint status -w table"]
+    ["etcdctl --endpoints ENDPOINTS endpoint status -w table"]
   )
 
   /// For messages that need no action.

@@ -64,25 +64,42 @@ extension Catalogue {
       ]
     ),
     Explanation(
-      "certificate-files",
+      "certificate-flags",
       .error,
       [
         KnownMessage("KeyFile and CertFile must both be present"),
         KnownMessage("KeyFile and CertFile are not presented"),
         KnownMessage("ClientKeyFile and ClientCertFile must both be present", since: "3.5"),
         KnownMessage("TLS key/cert (--cert-file, --key-file) must be provided", since: "3.0"),
+      ],
+      "A URL begins with `https`, but the flags lack its certificate or its key.",
+      advice: [
+        Advice(
+          "Set both files: `--cert-file` and `--key-file` for clients, `--peer-cert-file` and "
+            + "`--peer-key-file` for the other members."
+        )
+      ]
+    ),
+    Explanation(
+      "certificate-files",
+      .error,
+      [
         KnownMessage("tls: private key does not match public key", by: .system),
         KnownMessage("tls: failed to find any PEM data", by: .system),
         KnownMessage("tls: failed to parse private key", by: .system),
+        KnownMessage("x509: malformed", by: .system),
+        KnownMessage("asn1: structure error", by: .system),
         KnownMessage("could not get certs", since: "3.0", through: "3.4"),
         KnownMessage("self-signed certs", since: "3.4"),
         KnownMessage("failed to create TLS listener", since: "3.4", as: .context),
         KnownMessage("failed to set up TLS", since: "3.4", as: .context),
       ],
-      "etcd needs a certificate and the key that belongs to it: one of the files is missing, is "
-        + "empty or belongs to another pair.",
+      "etcd needs a certificate and the key that belongs to it: one of the files is empty, is "
+        + "damaged or belongs to another pair. The file of a CA may be damaged, too.",
       check: "openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY",
-      advice: [Advice("Set both files of one pair, and let etcd's user read them.")]
+      advice: [
+        Advice("Set both files of one pair; the two commands then print the same public key.")
+      ]
     ),
     Explanation(
       "tls-mixed",

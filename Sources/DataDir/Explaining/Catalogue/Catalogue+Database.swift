@@ -200,13 +200,16 @@ extension Catalogue {
         KnownMessage("mmap too large", since: "3.1"),
         KnownMessage("mmap failed", since: "3.5"),
         KnownMessage("mlock error", since: "3.4"),
+        KnownMessage("mlock error … operation not permitted", since: "3.4"),
         KnownMessage("cannot allocate memory", by: .system),
       ],
       "The database could not be mapped into memory. There is a limit on the process, such as "
         + "`ulimit -v`, or `--experimental-memory-mlock` asks for more than `ulimit -l` allows.",
-      check: "ulimit -a",
       advice: [
-        Advice("Raise the limit, or start etcd without the memory lock."), .makeRoom,
+        Advice(
+          "Raise the limit of etcd's process, for systemd with `LimitAS` or `LimitMEMLOCK` in the "
+            + "unit, or start etcd without the memory lock."
+        )
       ]
     ),
     Explanation(

@@ -40,7 +40,7 @@ extension Catalogue {
       ],
       "kubeadm asked every member that etcd lists, and one did not answer. Often it belongs to a "
         + "node that was deleted without `kubeadm reset`.",
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "etcdctl --endpoints ENDPOINTS endpoint status -w table",
       advice: [
         Advice(
           "Remove the member that no longer exists, then join again.",
@@ -56,6 +56,7 @@ extension Catalogue {
       .error,
       [
         KnownMessage("this server is a not a member of the etcd cluster", by: .kubernetes),
+        KnownMessage("this server is not a member of the etcd cluster", by: .kubernetes),
         KnownMessage("etcd cluster join failed", by: .kubernetes),
       ],
       "The server's address is not the one that etcd has for it: the machine got a new IP address, "
@@ -70,6 +71,54 @@ extension Catalogue {
         ),
       ],
       threads: ["k3s-io/k3s#5352"]
+    ),
+    Explanation(
+      "k3s-waits",
+      .warning,
+      [
+        KnownMessage("Waiting for etcd server to become available", by: .kubernetes),
+        KnownMessage("Failed to test data store connection", by: .kubernetes, as: .context),
+        KnownMessage("Failed to test etcd connection", by: .kubernetes, as: .context),
+      ],
+      "k3s or RKE2 waits for its etcd, which does not start or has no quorum. That is normal for the "
+        + "first minute. The cause is in etcd's own lines: k3s has them in its journal, and RKE2 in "
+        + "`/var/log/pods`.",
+      advice: [
+        Advice(
+          "Start the other servers, and read the lines of etcd.",
+          [
+            "journalctl -u k3s | assay explain",
+            "cat /var/log/pods/*_etcd-*/etcd/* | assay explain",
+          ]
+        )
+      ]
+    ),
+    Explanation(
+      "not-etcd",
+      .warning,
+      [
+        KnownMessage("dqlite", by: .otherStore, as: .origin),
+        KnownMessage("SQLite", by: .otherStore, as: .origin),
+        KnownMessage("kine", by: .otherStore, as: .origin),
+        KnownMessage("database is locked", by: .otherStore),
+        KnownMessage("database disk image is malformed", by: .otherStore),
+        KnownMessage("database or disk is full", by: .otherStore),
+        KnownMessage("file is not a database", by: .otherStore),
+        KnownMessage("unable to open database file", by: .otherStore),
+        KnownMessage("attempt to write a readonly database", by: .otherStore),
+        KnownMessage("Slow SQL", by: .otherStore),
+        KnownMessage("raft_start(): io", by: .otherStore),
+        KnownMessage("load closed segment", by: .otherStore),
+        KnownMessage("load open segment", by: .otherStore),
+      ],
+      "This message is not from etcd. MicroK8s keeps its data in dqlite, and k3s without "
+        + "`--cluster-init` in SQLite, through kine. Assay cannot read or repair their files.",
+      advice: [
+        Advice(
+          "Stop the service and copy its data directory. Then follow the recovery guide of your "
+            + "distribution; the procedures for etcd do not apply."
+        )
+      ]
     ),
     Explanation(
       "encryption-key",

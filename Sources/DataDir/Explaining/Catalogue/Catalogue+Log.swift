@@ -27,6 +27,8 @@ extension Catalogue {
         KnownMessage("max entry size limit exceeded", since: "3.2"),
         KnownMessage("unexpected EOF", by: .system, as: .context),
         KnownMessage("failed to repair WAL", since: "3.4"),
+        KnownMessage("cannot be repaired … unexpected EOF", since: "3.4"),
+        KnownMessage("read wal error (unexpected EOF", by: .system),
         KnownMessage("could not repair …, failed to", through: "3.4"),
       ],
       "A record of the WAL has an impossible length. After a power cut this is most often the last "

@@ -10,6 +10,7 @@ extension Catalogue {
       "The data directory is empty, but the cluster already knows this member: its data was lost, "
         + "or the wrong directory is mounted. A member that has lost its WAL must not vote, so "
         + "etcd does not start.",
+      check: "etcdctl --endpoints ENDPOINT member list -w table",
       advice: [
         Advice(
           "If the old directory still exists, start etcd on that one. If the other members have no "
@@ -53,9 +54,9 @@ extension Catalogue {
       "Two members that talk to each other belong to different clusters. Usually one of them was "
         + "started on an empty directory with `--initial-cluster-state new`, was restored with "
         + "another `--initial-cluster-token` or member list, or has an address that an old cluster "
-        + "still uses.",
-      findings: ["C8"],
-      check: "assay verify DIR",
+        + "still uses. OTHER is the directory of the other member, such as ssh://HOST/DIR.",
+      findings: ["N6", "C8"],
+      check: "assay verify DIR OTHER",
       advice: [
         Advice(
           "Compare the cluster ids of all members. Those that differ from the cluster you want to "
@@ -126,7 +127,7 @@ extension Catalogue {
       ],
       "This member has no data yet and should join a running cluster, but none of the other "
         + "members answered at its peer URL.",
-      check: "curl -k URL/members",
+      check: "curl -ksS PEER/members",
       advice: [
         Advice(
           "Start the other members first, and open their peer port to this machine. For a whole "
@@ -156,7 +157,7 @@ extension Catalogue {
       ],
       "The change of the membership was refused, as it could take away the quorum: a member is "
         + "down, was added and never started, or has just started.",
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "etcdctl --endpoints ENDPOINTS endpoint status -w table",
       advice: [
         Advice(
           "Start the members that are down, or remove one that will not come back before you add "

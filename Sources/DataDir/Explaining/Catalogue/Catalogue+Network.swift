@@ -15,16 +15,20 @@ extension Catalogue {
         KnownMessage("lost TCP streaming connection with remote peer", since: "3.4"),
         KnownMessage("lost the TCP streaming connection with peer", since: "3.0", through: "3.4"),
         KnownMessage("the connection to peer … is unhealthy", through: "2.3"),
+        KnownMessage("prober detected unhealthy status … connection refused", since: "3.4"),
+        KnownMessage("failed to reach the peer URL … connection refused", since: "3.4"),
+        KnownMessage(
+          "health check for peer … could not connect … connection refused",
+          since: "3.1",
+          through: "3.4"
+        ),
       ],
       "This member does not reach another one. That is normal while the other one restarts. The "
         + "error in the message says why: nothing listens there, a firewall, a host name without "
         + "an address, or a certificate.",
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "curl -ksS PEER/version",
       advice: [
-        Advice(
-          "On this machine try the other member's peer URL, and on the other one read its log.",
-          ["curl -k URL/version"]
-        ), .findQuorum,
+        Advice("If the other member does not answer from this machine, read its log."), .findQuorum,
       ]
     ),
     Explanation(
@@ -43,6 +47,16 @@ extension Catalogue {
         + "Raft sends them again. The other member or the network is too slow, or the member is "
         + "gone.",
       advice: [.findQuorum, .fasterDisk]
+    ),
+    Explanation(
+      "connection-closed",
+      .notice,
+      [
+        KnownMessage("rejected connection … error EOF", by: .system)
+      ],
+      "Something connected to a TLS port, and left before the handshake. The checks of load "
+        + "balancers and monitoring systems do that. It says nothing about certificates.",
+      advice: [.nothing]
     ),
     Explanation(
       "clock-drift",
@@ -77,7 +91,7 @@ extension Catalogue {
       "Nothing listens at that address: etcd does not run there, or it listens on another one. "
         + "This message is from the program that tried to connect; if that is etcd, another member is "
         + "down. The cause is in the log of the member at that address.",
-      check: "ss -ltnp | grep -E ':(2379|2380) '",
+      check: "ss -ltnp sport = :PORT",
       advice: [
         Advice(
           "Read the log of that member. With kubeadm the container is gone and its log is kept.",
@@ -119,7 +133,7 @@ extension Catalogue {
       ],
       "A host name in a URL has no address. In Kubernetes the name of a pod exists only while the "
         + "pod is ready, unless the Service has `publishNotReadyAddresses`.",
-      check: "getent hosts NAME",
+      check: "getent hosts HOST || echo no address",
       advice: [Advice("Correct the name or the DNS, or use IP addresses.")]
     ),
   ]

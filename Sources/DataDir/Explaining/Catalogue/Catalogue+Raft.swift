@@ -17,9 +17,9 @@ extension Catalogue {
         + "leader, or its own state, says is committed. Usual causes are a volume or directory "
         + "that was replaced by an older copy, and a disk that lost synced writes. The database "
         + "may be intact, but the member must not vote with this WAL, so do not start it on this "
-        + "directory.",
+        + "directory. If the directory was emptied or set back as a whole, its files show no damage.",
       findings: ["W6", "C1", "W8", "W5"],
-      advice: [.recover],
+      advice: [.recover, .replaceMember],
       threads: ["etcd#15699", "etcd#13509", "etcd#10817", "etcd#3519"]
     ),
     Explanation(
@@ -98,7 +98,7 @@ extension Catalogue {
       "The membership that raft starts from has no voting member, or this member has no id. The "
         + "last voter was removed, or the snapshot, the WAL's metadata or the `members` bucket is "
         + "damaged.",
-      findings: ["C5", "C8", "W3", "W12", "S3"],
+      findings: ["C5", "C8", "W3", "W8", "W12", "S3"],
       advice: [.recover]
     ),
     Explanation(
@@ -114,7 +114,7 @@ extension Catalogue {
       "The cluster has no leader: too few members run, or they do not reach each other. Nothing "
         + "can be written until more than half of the members are connected. A single line after a "
         + "restart is normal.",
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "etcdctl --endpoints ENDPOINTS endpoint status -w table",
       advice: [.findQuorum, .goOnAlone, .restoreBackup]
     ),
     Explanation(

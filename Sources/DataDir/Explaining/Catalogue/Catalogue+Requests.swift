@@ -17,6 +17,10 @@ extension Catalogue {
         ),
         KnownMessage("failed to publish local member to cluster through raft", since: "3.4"),
         KnownMessage("publish error", through: "3.4"),
+        KnownMessage(
+          "failed to publish local member to cluster through raft … context deadline exceeded",
+          since: "3.4"
+        ),
         KnownMessage("serving /health false; Range fails", since: "3.5", as: .context),
         KnownMessage(
           "serving /health false; QGET fails",
@@ -36,7 +40,7 @@ extension Catalogue {
         + "what the database has applied: then every write is dropped until the WAL has grown past "
         + "that point.",
       findings: ["C1"],
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "etcdctl --endpoints ENDPOINTS endpoint status -w table",
       advice: [
         .findQuorum, .fasterDisk,
         Advice(

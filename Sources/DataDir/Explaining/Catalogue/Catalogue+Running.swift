@@ -35,7 +35,7 @@ extension Catalogue {
       ],
       "A read asked the leader how far the WAL is, and the answer came late or not at all. The "
         + "leader is overloaded, was just replaced, or the network to it is slow.",
-      check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
+      check: "etcdctl --endpoints ENDPOINTS endpoint status -w table",
       advice: [.fasterDisk, .findQuorum]
     ),
     Explanation(
@@ -57,11 +57,11 @@ extension Catalogue {
       findings: ["C6"],
       check: "etcdctl --endpoints ENDPOINT alarm list",
       advice: [
-        .makeRoom,
         Advice(
-          "Find out what fills it, so that it does not fill again.",
-          ["assay mvcc space DIR"]
-        ),
+          "See what fills it. If a compaction gives back little, first delete keys, or raise the "
+            + "quota on all members.",
+          ["assay space DIR"]
+        ), .makeRoom,
       ]
     ),
     Explanation(
@@ -198,13 +198,18 @@ extension Catalogue {
         KnownMessage("stopped publish because server is", since: "3.4"),
         KnownMessage("aborting cluster version update; server is stopped", since: "3.4"),
         KnownMessage("received … signal; shutting down"),
+        KnownMessage("mux: server closed", by: .system),
+        KnownMessage("http: Server closed", by: .system),
+        KnownMessage("embedded etcd failed. … use of closed network connection", since: "3.6"),
+        KnownMessage("server is stopping", by: .system),
       ],
       "etcd was told to stop, which also ended the requests in progress. Something sent it a "
-        + "signal: systemd, the kubelet after a failed liveness probe, or a person.",
-      check: "journalctl -u kubelet | grep -i etcd",
+        + "signal: systemd, the kubelet after a failed liveness probe, or a person. 3.6 and later log "
+        + "errors about their closed listeners at every stop.",
       advice: [
         Advice(
-          "If nobody stopped it, look for a failed probe: a slow disk makes `/health` too slow."
+          "If nobody stopped it, look for a failed probe: a slow disk makes `/health` too slow.",
+          ["journalctl -u kubelet | grep -i etcd"]
         ), .fasterDisk,
       ]
     ),

@@ -124,6 +124,7 @@ extension Catalogue {
         + "Requests count from the newest snapshot on, and updates of a member's own record count "
         + "too.",
       findings: ["W11"],
+      check: "assay preflight DIR --to 3.6",
       advice: [
         Advice(
           "Start etcd 3.5 on the directory again. Delete the v2 keys, and let it take a snapshot "

@@ -136,6 +136,20 @@ extension Catalogue {
         KnownMessage("failed to verify flags", since: "3.4"),
         KnownMessage("is not a valid flag"),
         KnownMessage("flag provided but not defined", by: .system),
+        KnownMessage("invalid value … for flag", by: .system),
+        KnownMessage("invalid boolean value … for", by: .system),
+        KnownMessage("flag needs an argument", by: .system),
+        KnownMessage("bad flag syntax", by: .system),
+        KnownMessage("panic: unknown level", by: .system),
+        KnownMessage("panic: unrecognized level", by: .system),
+        KnownMessage("error parsing CompactionRetention", since: "3.3"),
+        KnownMessage("unexpected TLS cipher suite", since: "3.3"),
+        KnownMessage("auth: invalid auth options", since: "3.3"),
+        KnownMessage("unsupported signing method", by: .system),
+        KnownMessage("cannot bind both … on the same url", by: .system),
+        KnownMessage("AllowedCN and AllowedHostname are mutually exclusive", by: .system),
+        KnownMessage("AllowedCNs and AllowedHostnames are mutually exclusive", by: .system),
+        KnownMessage("selfSignedCertValidity is invalid", since: "3.5"),
         KnownMessage(
           "--advertise-client-urls is required when --listen-client-urls is set explicitly"
         ),
@@ -161,8 +175,11 @@ extension Catalogue {
       "A flag, a line of the configuration file or an `ETCD_…` variable is wrong, or this release "
         + "does not have it: 3.5 dropped `--logger=capnslog`, 3.6 `--enable-v2` and `--proxy`, 3.7 "
         + "the flags that begin with `--experimental-`. The data is not changed.",
-      check: "etcd --help",
-      advice: [Advice("Correct it as the message says, and start etcd again.")]
+      advice: [
+        Advice(
+          "Correct it as the message says, and start etcd again. `etcd --help` lists the flags."
+        )
+      ]
     ),
     Explanation(
       "data-dir-wrong",
@@ -174,8 +191,11 @@ extension Catalogue {
       ],
       "`--data-dir` cannot be read, or it holds a `proxy` directory of 2.x beside `member`. etcd "
         + "does not start.",
-      check: "ls -la DIR",
-      advice: [Advice("Move away the directory that does not belong to this member.")]
+      check: "ls -ld DIR DIR/*",
+      advice: [
+        Advice("If it has `proxy` and `member`, move away the one that does not belong there."),
+        Advice("If it is a file, correct `--data-dir`."), .takeOwnership,
+      ]
     ),
     Explanation(
       "data-dir-stray",

@@ -19,12 +19,12 @@ extension Catalogue {
         KnownMessage("detected unsupported data schema", since: "3.4", through: "3.4"),
       ],
       "This etcd is older than the version its cluster has agreed on. A release refuses data of a "
-        + "newer minor release.",
-      check: "assay verify DIR",
+        + "newer minor release. RELEASE is the one that does not start, such as 3.5.",
+      check: "assay preflight DIR --to RELEASE",
       advice: [
         Advice("Start the newer release again: nothing has been changed."),
         Advice(
-          "To go back from 3.6 to 3.5, enable the downgrade while the cluster runs, and then "
+          "To go back from 3.6 to 3.5, first start 3.6 again. Then enable the downgrade, and "
             + "replace the servers one by one.",
           ["etcdctl --endpoints ENDPOINT downgrade enable 3.5"]
         ),
@@ -51,6 +51,8 @@ extension Catalogue {
         KnownMessage("etcdserver: no inflight downgrade job", since: "3.5"),
         KnownMessage("etcdserver: wrong downgrade target version format", since: "3.5"),
         KnownMessage("Cannot downgrade from", since: "3.6"),
+        KnownMessage("cannot create migration plan", since: "3.6"),
+        KnownMessage("cannot downgrade storage, WAL contains newer entries", since: "3.6"),
       ],
       "A downgrade of the cluster was requested or is in progress, and the versions do not allow "
         + "this step: only one minor release back is possible, and meanwhile no newer server may "
@@ -66,7 +68,7 @@ extension Catalogue {
     ),
     Explanation(
       "schema-unknown",
-      .warning,
+      .notice,
       [
         KnownMessage("Failed to detect schema version", since: "3.6"),
         KnownMessage("cannot detect storage schema version", since: "3.6"),
@@ -74,11 +76,9 @@ extension Catalogue {
         KnownMessage("missing confstate information", since: "3.6", through: "3.6.4"),
         KnownMessage("missing term information", since: "3.6"),
         KnownMessage("failed to detect storage version", since: "3.6"),
-        KnownMessage("cannot create migration plan", since: "3.6"),
-        KnownMessage("cannot downgrade storage, WAL contains newer entries", since: "3.6"),
       ],
-      "etcd 3.6 or later cannot tell yet which release the database belongs to, as 3.4 or an early "
-        + "3.5 wrote it. It runs anyway, and stores the version once it has applied entries of its "
+      "etcd 3.6 or later cannot tell yet which release the database belongs to: it is new, or 3.4 or "
+        + "an early 3.5 wrote it. It runs anyway, and stores the version once it has applied entries of its "
         + "own.",
       findings: ["C7"],
       advice: [

@@ -11,6 +11,12 @@ extension Answer {
   /// - Returns: Lines without line ends.
   func lines(told: inout Set<String>, _ form: ReportForm) -> [String] {
     switch subject {
+    case .messages(let explanation) where isGuess:
+      [
+        "line \(lastLine) says what failed, but its cause is not known:",
+        "  " + printable(line, limit: 300),
+        "  'assay explain \(explanation.id)' has one possible cause.",
+      ]
     case .messages(let explanation):
       head(of: explanation, form)
         + Self.lines(of: explanation.advice, references: explanation.threads, told: &told, form)
@@ -38,10 +44,12 @@ extension Answer {
     lines.append("  (\(source))")
     lines += form.wrap(explanation.meaning, after: "  ", then: "  ")
     if !explanation.findings.isEmpty || explanation.check != nil { lines.append("") }
-    if let check = explanation.check { lines.append("  confirm  \(check)") }
-    if !explanation.findings.isEmpty {
+    let ids = either(explanation.findings)
+    if let check = explanation.check {
+      lines.append("  confirm  \(check)")
+      if !ids.isEmpty { lines.append("           'assay verify DIR' may also report \(ids)") }
+    } else if !ids.isEmpty {
       lines.append("  confirm  assay verify DIR")
-      let ids = either(explanation.findings)
       lines += form.wrap(
         "look for \(ids); it also prints the commands for that directory",
         after: "           "

@@ -3,9 +3,6 @@ package import Findings
 
 /// The text and JSON forms of everything that was recognized in a text.
 extension Reading {
-  /// Whether there is no answer, not even a guess.
-  package var isEmpty: Bool { answers.isEmpty && guesses.isEmpty }
-
   /// Returns all answers as text.
   ///
   /// - Parameter form: Width of the lines and colors of the severities.
@@ -13,27 +10,32 @@ extension Reading {
   package func lines(_ form: ReportForm) -> [String] {
     var parts: [[String]] = []
     var told: Set<String> = []
-    if let unknownEnd {
-      let line = printable(unknownEnd.text, limit: 300)
-      parts.append([
-        "line \(unknownEnd.line) ended the program, but its message is not known:", "  \(line)",
-      ])
+    let lastEnd = unknownEnd?.line ?? answers.first(where: \.endsProgram)?.lastLine
+    if let lastEnd, let readyLine, readyLine > lastEnd {
+      parts.append(["etcd ended in line \(lastEnd), but has started since: see line \(readyLine)."])
     }
-    if let guess = guesses.first {
-      let last = parts.popLast() ?? ["This message is not known."]
-      parts.append(last + ["The most similar known message follows; this is only a guess:"])
-      parts.append(guess.lines(told: &told, form))
-      let others = guesses.dropFirst().map { "'assay explain \($0.subject.id)'" }
-      if !others.isEmpty {
-        let text = "Other similar messages: " + others.joined(separator: ", ")
-        parts.append(form.wrap(text, after: "", then: "  "))
-      }
+    if let unknownEnd {
+      parts.append([
+        "line \(unknownEnd.line) ended the program, but its message is not known:",
+        "  " + printable(unknownEnd.text, limit: 300),
+      ])
     }
     // In a log, harmless messages are only listed; a single message is always explained.
     let isLog = lineCount > 1
     let shown = answers.filter { $0.subject.severity > .notice || !isLog }
+    if let unfinishedStart, shown.isEmpty, unknownEnd == nil {
+      parts.append([
+        "the start in line \(unfinishedStart) has not finished, and the reason is not known."
+      ])
+    }
     for answer in shown { parts.append(answer.lines(told: &told, form)) }
-    if shown.isEmpty, !answers.isEmpty, unknownEnd == nil {
+    if let unknownErrors, isLog {
+      parts.append([
+        "errors that are not known: \(unknownErrors.count), the last in line \(unknownErrors.line):",
+        "  " + printable(unknownErrors.text, limit: 300),
+      ])
+    }
+    if shown.isEmpty, isUnderstood {
       parts.append(["nothing in \(lineCount) lines needs attention"])
     }
     if shown.count < answers.count {
@@ -42,13 +44,21 @@ extension Reading {
       let text = "harmless, with the number of lines: " + harmless.joined(separator: ", ")
       parts.append(form.wrap(text, after: "", then: "  "))
     }
-    if isEmpty {
-      parts.append([
-        "no known message in \(lineCount) line\(lineCount == 1 ? "" : "s").",
-        "Try the whole log, 'assay explain etcd.log', or the data directory, 'assay verify DIR'.",
-      ])
-    }
+    if !isUnderstood { parts.append(waysOn(form)) }
     return Array(parts.joined(separator: [""]))
+  }
+
+  /// Says what to try with a text that is not understood.
+  private func waysOn(_ form: ReportForm) -> [String] {
+    let similar = guesses.flatMap { guess in
+      let text = "\(guess.message?.text ?? guess.subject.id): 'assay explain \(guess.subject.id)'"
+      return form.wrap(text, after: "  ", then: "    ")
+    }
+    let none = "no known message in \(lineCount) line\(lineCount == 1 ? "" : "s")."
+    let log = lineCount > 1 ? "Try" : "Try the whole log, 'assay explain etcd.log', or"
+    return (answers.isEmpty ? [none] : [])
+      + (similar.isEmpty ? [] : ["If it was mistyped or cut short, it may be:"] + similar)
+      + ["\(log) the data directory, 'assay verify DIR'."]
   }
 
   /// Writes all answers as one object.
@@ -69,6 +79,15 @@ extension Reading {
       writer.field("text", printable(unknownEnd.text, limit: 4096))
       writer.endObject()
     }
+    if let unknownErrors {
+      writer.key("unknownErrors")
+      writer.beginObject()
+      writer.field("count", unknownErrors.count)
+      writer.field("line", unknownErrors.line)
+      writer.field("text", printable(unknownErrors.text, limit: 4096))
+      writer.endObject()
+    }
+    writer.field("readyLine", readyLine)
     writer.values("answers", guesses + answers) { $1.write(to: &$0) }
     writer.endObject()
   }
