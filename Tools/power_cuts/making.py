@@ -15,6 +15,8 @@ import subprocess
 import tempfile
 import time
 import zlib
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +24,7 @@ from etcd_peer import binary, encoded
 
 from . import disks
 from .ledger import Life, Row, State, Write, digest
-from .servers import MEMBER, Dead, Etcd, running, served_by
+from .servers import LONE, Cluster, Dead, Etcd, Server, leader_of, served_by
 from .traces import indexes_in
 
 RELEASES = ["3.4.23", "3.5.1", "debian/trixie", "debian/sid"]
@@ -108,72 +110,110 @@ class Client:
                          success=[change], failure=[{"requestRange": {"key": encoded(key)}}])
 
 
-def grow_old(life: Life, client: Client, work: Path) -> Path:
-    """Returns a directory whose log lacks the first writes: it is purged, or began with a restore."""
-    data, options = work / "earlier", ["--snapshot-count", "10", "--max-wals", "1"]
-    with running(life.release, data, options) as etcd:
+def stop_all(servers: list[Server], leader: Server) -> None:
+    """Stops the leader last, so that it does not look for a successor."""
+    for server in sorted(servers, key=lambda server: server is leader):
+        server.stop()
+
+
+def grow_old(life: Life, client: Client, work: Path, cluster: Cluster) -> list[Path]:
+    """Returns directories whose logs lack the first writes: they are purged, or began with a restore."""
+    folders = [work / f"earlier-{name}" for name in cluster.peer_ports]
+    options = ["--snapshot-count", "10", "--max-wals", "1"]
+
+    def segment_counts() -> list[int]:
+        return [len(list(data.glob("member/wal/*.wal"))) for data in folders]
+
+    with cluster.running(life.release, folders, options) as servers:
+        etcd = leader_of(servers)
         client.write(etcd, client.dice.randint(200, 500))
         if life.age == "purged":
             # Transactions that fail fill the segment, and leave the database alone.
             never = {"key": encoded("/filler"), "target": "VERSION", "version": 1}
             filler = {"requestPut": {"key": encoded("/filler"), "value": encoded(bytes(1 << 20))}}
-            while len(list(data.glob("member/wal/*.wal"))) < 2:
+            while max(segment_counts()) < 2:
                 etcd.call("kv/txn", compare=[never], success=[filler])
+            while min(segment_counts()) < 2:
+                client.write(etcd, 1)
             client.write(etcd, 40)
-        etcd.stop()
+        for server in servers:
+            server.wait()
+        stop_all(servers, etcd)
     if life.age == "purged":
-        with running(life.release, data, options) as etcd:
-            while len(list(data.glob("member/wal/*.wal"))) > 1:
+        with cluster.running(life.release, folders, options) as servers:
+            etcd = leader_of(servers)
+            while max(segment_counts()) > 1:
                 client.write(etcd, 1)
                 time.sleep(0.1)
-            etcd.stop()
-        return data
-    database, restored = data / "member/snap/db", work / "restored"
+            stop_all(servers, etcd)
+        return folders
+    database = folders[0] / "member/snap/db"
     tool = binary(life.release, "etcdctl" if life.release.startswith("3.4") else "etcdutl")
-    subprocess.run([tool, "snapshot", "restore", database, "--skip-hash-check", "--data-dir", restored, *MEMBER],
-                   check=True, capture_output=True)
+    for name in cluster.peer_ports:
+        subprocess.run([tool, "snapshot", "restore", database, "--skip-hash-check", "--data-dir", work / name,
+                        *cluster.identity(name)], check=True, capture_output=True)
     life.stale_indexes = sorted(indexes_in(database.read_bytes()))
     for write in life.writes:
         write.index = 0
-    return restored
+    return [work / name for name in cluster.peer_ports]
+
+
+@contextmanager
+def living(life: Life, client: Client, cluster: Cluster, images: list[Path], logs: list[Path]) -> Iterator[list[Server]]:
+    """Runs each member on an image of its own. In the end it checks the ledger, and copies the WALs to `logs`."""
+    options = ["--snapshot-count", str(client.dice.choice([100, 300, 100_000])),
+               "--backend-batch-limit", str(client.dice.choice([10, 40, 10_000]))]
+    with ExitStack() as stack:
+        for image in images:
+            disks.create(image, life.file_system)
+        folders = [stack.enter_context(disks.mounted(image, life.file_system)) / "data" for image in images]
+        if life.age != "young":
+            for old, data in zip(grow_old(life, client, images[0].parent, cluster), folders, strict=True):
+                disks.copy_files(old, data)
+                subprocess.run(["sync", "--file-system", data], check=True)
+        with cluster.running(life.release, folders, options) as servers:
+            yield servers
+            if any(server.state() != client.state for server in servers):
+                raise SystemExit(f"seed {life.seed}: the ledger differs from what etcd serves before any cut")
+        for data, log in zip(folders, logs, strict=True):
+            disks.copy_files(data / "member/wal", log)
+
+
+def cut_disk(life: Life, pair: tuple[disks.Blocks, disks.Blocks], shares: Sequence[float], dice: random.Random,
+             image: Path, target: Path) -> list[float]:
+    """Writes the data directory that a mixture of two images leaves, and returns the shares that it has tried.
+
+    The life must be over, since the kernel does not mount two images with one id.
+    """
+    tried = []
+    while True:
+        tried.append(dice.choice(shares))
+        disks.write_blocks(disks.mixture(*pair, tried[-1], dice), image)
+        if disks.recover(image, life.file_system, target):
+            return tried
+        if tried[-1] == 0:
+            raise SystemExit(f"seed {life.seed}: {life.file_system} does not recover although no write is lost")
 
 
 def make_life(life: Life, cut_count: int, folder: Path, work: Path, repeats_values: bool) -> int:
     """Writes the cuts of one life, and returns how many mixtures no file system recovered from."""
     dice, image, pairs = random.Random(life.seed), work / "disk.img", []
     client = Client(life, dice, repeats_values)
-    options = ["--snapshot-count", str(dice.choice([100, 300, 100_000])),
-               "--backend-batch-limit", str(dice.choice([10, 40, 10_000]))]
-    disks.create(image, life.file_system)
-    with disks.mounted(image, life.file_system) as point:
-        if life.age != "young":
-            disks.copy_files(grow_old(life, client, work), point / "data")
-            subprocess.run(["sync", "--file-system", point], check=True)
-        with running(life.release, point / "data", options) as etcd:
-            for _ in range(cut_count):
-                client.write(etcd, dice.randint(5, 60))
-                with etcd.paused():
-                    older = disks.blocks_of(image)
-                client.write(etcd, dice.randint(1, dice.choice([10, 60, 150])))
-                with etcd.paused():
-                    pairs.append((older, disks.blocks_of(image), len(life.writes)))
-            if etcd.state() != client.state:
-                raise SystemExit(f"seed {life.seed}: the ledger differs from what etcd serves before any cut")
-        disks.copy_files(point / "data/member/wal", folder / "wal")
+    with living(life, client, LONE, [image], [folder / "wal"]) as (etcd,):
+        for _ in range(cut_count):
+            client.write(etcd, dice.randint(5, 60))
+            with etcd.paused():
+                older = disks.blocks_of(image)
+            client.write(etcd, dice.randint(1, dice.choice([10, 60, 150])))
+            with etcd.paused():
+                pairs.append(((older, disks.blocks_of(image)), len(life.writes)))
     life.save(folder)
 
-    # Only now, since the kernel does not mount two images with one id.
     failed_count = 0
-    for number, (older, newer, write_count) in enumerate(pairs):
+    for number, (pair, write_count) in enumerate(pairs):
         cut = folder / f"{number:02}"
-        while True:
-            share = dice.choice(SHARES)
-            disks.write_blocks(disks.mixture(older, newer, share, dice), image)
-            if disks.recover(image, life.file_system, cut / "data"):
-                break
-            if share == 0:
-                raise SystemExit(f"seed {life.seed}: {life.file_system} does not recover although no write is lost")
-            failed_count += 1
+        *failed, share = cut_disk(life, pair, SHARES, dice, image, cut / "data")
+        failed_count += len(failed)
         facts: dict[str, Any] = {"writeCount": write_count, "share": share}
         disks.copy_files(cut / "data", work / "trial")
         try:
@@ -185,7 +225,8 @@ def make_life(life: Life, cut_count: int, folder: Path, work: Path, repeats_valu
     return failed_count
 
 
-def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int, repeats_values: bool) -> None:
+def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int,
+             make: Callable[[Life, int, Path, Path], int]) -> None:
     """Seeds 1 to 3, 4 to 6 and so on have all file systems and ages; 36 have all with each release."""
     # In memory, a sync costs nothing.
     memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 1 << 30 else None
@@ -195,6 +236,7 @@ def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int, 
         if (folder / name).exists():
             raise SystemExit(f"{folder / name} exists: choose another folder or another --seed")
         with tempfile.TemporaryDirectory(prefix="powercuts.", dir=memory) as work:
-            failed_count = make_life(life, count, folder / name, Path(work), repeats_values)
-        print(f"seed {seed}: {name}, etcd {life.release}, {len(life.writes)} writes, {count} cuts"
+            failed_count = make(life, count, folder / name, Path(work))
+        write_count = len(Life.load(folder / name).writes)
+        print(f"seed {seed}: {name}, etcd {life.release}, {write_count} writes, {count} cuts"
               + (f"; {failed_count} more left no data directory" if failed_count else ""), flush=True)

@@ -63,6 +63,8 @@ class Traces:
 
     whole_count: int  # up to here no record of the log is harmed; 0 if its first is
     traced_count: int  # no file shows anything of a later write, or that there may be one
+    shown_count: int  # no file shows a later write
+    has_end: bool  # whether the log looks complete
     last_trace: str  # what shows that write, in words
     can_be_read: bool  # whether there is any row, or any entry of a client
 
@@ -98,10 +100,11 @@ def traces_of(data: Path, whole_log: Path, writes: list[Write], stale_indexes: l
         "a row": next((count for count, write in enumerate(writes, 1) if write.revision == revision), 0),
     }
     last = max(counts, key=counts.__getitem__)
-    if entries and counts[last] == counts["an entry"]:
+    has_end = bool(entries) and counts[last] == counts["an entry"]
+    if has_end:
         traced_count, last_trace = counts[last], "the last whole entry"
     else:
         # The end of the log is plainly missing, so a repair must say that more may be lost.
         traced_count, last_trace = len(writes), f"the log ends before {last}, and the last write"
-    return Traces(count_up_to(whole_index) if whole_index else 0, traced_count, last_trace,
+    return Traces(count_up_to(whole_index) if whole_index else 0, traced_count, counts[last], has_end, last_trace,
                   bool(revisions) or any(write.index in entries for write in writes))
