@@ -5,6 +5,7 @@
     FOLDER/LIFE/CUT/a, b, c          the data directories after the cut; that of a disk that is gone is empty
     FOLDER/LIFE/CUT/backup.db        an earlier backup, if there is one
     FOLDER/LIFE/CUT/outage.json      an `Outage`
+    FOLDER/LIFE/CUT/transcript.txt   what the last operator has typed and read
 """
 import json
 import random

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 HEADING = re.compile(r"(?:Plan|Option \d+)(?: \((whole|unproven|earlier)(?:, revision (\d+))?\))?: ")
+SHARED_HEADING = "After each option:"
 SHELL_LINE = re.compile(r"  [^ ]")
 # What only the text has: comments, the ends of a block, and the way past the status of a repair.
 DECORATION = re.compile(r"^#.*|^\(set -e$|^\)$| \|\| test \$\? = 1$")
@@ -33,16 +34,19 @@ def options_in_json(plan: Any) -> list[Option]:
 
 def options_in_text(report: str) -> list[Option]:
     options: list[Option] = []
+    shared, pieces = list[str](), list[str]()
     for line in report.splitlines():
         if heading := HEADING.match(line):
             options.append(Option(heading[1], int(heading[2]) if heading[2] else None))
-        elif options and SHELL_LINE.match(line) and not line.startswith("  #"):
             pieces = options[-1].pieces
+        elif line == SHARED_HEADING:
+            pieces = shared
+        elif options and SHELL_LINE.match(line) and not line.startswith("  #"):
             if pieces and not is_complete(pieces[-1]):
                 pieces[-1] += "\n" + line[2:]
             else:
                 pieces.append(line[2:])
-    return options
+    return [Option(option.grade, option.revision, option.pieces + shared) for option in options]
 
 
 def is_complete(text: str) -> bool:

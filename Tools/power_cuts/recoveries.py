@@ -13,7 +13,7 @@ from etcd_peer import binary, encoded
 
 from . import namespaces
 from .disks import copy_files
-from .ledger import Life, State, moments_of
+from .ledger import Life, State, moments_of, state_after
 from .operating import NoPlan, Operator, Stuck
 from .outages import BACKUP, HONEST, Outage
 from .plans import Option
@@ -98,7 +98,7 @@ class Recovery:
                   if (words := last_words(log.read_text(errors="replace")))]
         (self.cut / "transcript.txt").write_text("".join([
             f"# etcd {self.life.release}, {self.outage}\n", *operator.transcript, *deaths,
-            f"# {self.verdict.fault or 'all rules hold'}\n"]))
+            f"# counted: {'; '.join(+self.verdict.counts)}\n# {self.verdict.fault or 'all rules hold'}\n"]))
         return self.verdict
 
     def count(self, operator: Operator) -> None:
@@ -124,12 +124,20 @@ class Recovery:
             return self.outage.acknowledged_count
         return max(self.outage.backup_count or 0, *(traces.shown_count for traces in self.traces))
 
+    def describe(self, served: State) -> str:
+        for count in moments_of(served, self.sent)[-1:]:
+            return f"the state after write {count}, at revision {self.revision_after(count)},"
+        for count in moments_of(served, self.sent, with_leases=False)[-1:]:
+            leases = state_after(self.sent[:count]).leases
+            return (f"revision {self.revision_after(count)}, with {len(served.leases - leases)} leases too many "
+                    f"and {len(leases - served.leases)} too few,")
+        return "a state that never existed"
+
     def judge(self, option: Option, served: State) -> None:
         counts, moments = self.verdict.counts, moments_of(served, self.sent)
         counts[f"graded {option.grade}"] += 1
         is_whole = bool(moments) and moments[-1] >= self.outage.acknowledged_count
-        state = f"the state after write {moments[-1]}, at revision {self.revision_after(moments[-1])}," if moments else (
-            "a state that never existed" + ", by its leases," * bool(moments_of(served, self.sent, with_leases=False)))
+        state = self.describe(served)
         if option.grade == "whole":
             owed = self.owed_count()
             if not moments or moments[-1] < owed:
