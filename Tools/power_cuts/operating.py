@@ -4,6 +4,7 @@ import os
 import subprocess
 import tempfile
 import time
+from dataclasses import replace
 from pathlib import Path
 
 from . import plans
@@ -63,7 +64,7 @@ class Operator:
             raise NoPlan(f"no plan: {plan['situation']}: {plan['summary']}")
         number = self.choice % len(self.offers)
         self.transcript.append(f"# option {number + 1}, from the {'text' if self.reads_text else 'JSON'}\n")
-        return (in_text if self.reads_text else self.offers)[number]
+        return replace(self.offers[number], pieces=(in_text if self.reads_text else self.offers)[number].pieces)
 
     def type(self, text: str, statuses: tuple[int, ...], is_noted: bool = True) -> str:
         """Runs shell text, and returns its output. With any other status the operator stops."""

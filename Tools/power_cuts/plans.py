@@ -18,6 +18,7 @@ class Option:
     grade: str | None
     revision: int | None
     pieces: list[str] = field(default_factory=list)  # of shell text; each must succeed before the next
+    losses: list[str] = field(default_factory=list)  # read from the JSON only
 
     def commands(self) -> list[str]:
         lines = [DECORATION.sub("", line.strip()) for piece in self.pieces for line in piece.splitlines()]
@@ -28,7 +29,8 @@ class Option:
 
 
 def options_in_json(plan: Any) -> list[Option]:
-    return [Option(option.get("grade"), option.get("revision"), [step["command"] for step in option["steps"]])
+    return [Option(option.get("grade"), option.get("revision"), [step["command"] for step in option["steps"]],
+                   option["loses"])
             for option in plan["options"]]
 
 

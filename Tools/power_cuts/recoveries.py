@@ -21,10 +21,11 @@ from .servers import THREE, Dead, Etcd, last_words, url
 from .traces import traces_of
 
 SERVING, EXCUSED, BROKEN = "reach three members that agree", "whole, but for writes without a trace", "break a rule"
+OTHER_LEASES = "earlier, but for leases, as it says"
 COUNTS = [
     "outages", "from the text", "from the JSON", "with a backup", "with a choice", "with a preparation",
-    "no plan, and nothing can be read", SERVING, "graded whole", EXCUSED, "graded earlier", "graded unproven",
-    "unproven, and whole", "unproven, and an earlier state", "unproven, and never existed",
+    "no plan, and nothing can be read", SERVING, "graded whole", EXCUSED, "graded earlier", OTHER_LEASES,
+    "graded unproven", "unproven, and whole", "unproven, and an earlier state", "unproven, and never existed",
     "two honest disks, and no whole option", BROKEN]
 
 
@@ -144,6 +145,11 @@ class Recovery:
                 raise Stuck(f"not whole: {state} is served; write {owed}, at revision {self.revision_after(owed)}, is owed")
             counts[EXCUSED] += not is_whole
         elif option.grade == "earlier":
+            if not moments and any("lease" in loss for loss in option.losses):
+                if any(row.lease and str(row.lease) not in served.leases for row in served.keys.values()):
+                    raise Stuck("other state: keys are served without their lease")
+                moments = moments_of(served, self.sent, with_leases=False)
+                counts[OTHER_LEASES] += bool(moments)
             if option.revision not in [self.revision_after(count) for count in moments]:
                 raise Stuck(f"other state: revision {option.revision} is offered, and {state} is served")
         elif option.grade == "unproven":
