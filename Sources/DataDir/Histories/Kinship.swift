@@ -68,6 +68,10 @@ package struct Kinship: Equatable, Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in their rows and entries
   package init(_ one: Witnesses, _ other: Witnesses) throws {
+    self = try one.relations.relation(to: other.relations) { try Kinship(comparing: one, other) }
+  }
+
+  private init(comparing one: Witnesses, _ other: Witnesses) throws {
     var (logs, rows) = (try Self.compareLogs(one, other), Outcome())
     // After a restore with a bump, the index and the term of an older database are of another log.
     if logs.isSilent, try !one.isBumped(since: other) && !other.isBumped(since: one) {

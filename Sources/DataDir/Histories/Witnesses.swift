@@ -31,6 +31,8 @@ package final class Witnesses: Sendable {
   private let knownRows = Mutex<RowWitnesses?>(nil)
   private let knownLog = Mutex<LogWitnesses?>(nil)
   private let knownOverlap = Mutex<LogOverlap?>(nil)
+  /// How it is related to other sources.
+  let relations = KnownRelations()
   /// The pairs of bucket `meta`.
   let meta: [[UInt8]: [UInt8]]
 
