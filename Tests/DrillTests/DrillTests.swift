@@ -92,7 +92,18 @@ struct DrillTests {
     let (plane, objects) = try plane(3)
     for kubelet in plane.kubelets.dropFirst() { kubelet.stop() }
     plane.kubelets[0].killEtcd(holding: true) {}
-    try recover(plane, objects, begins: "only if they are lost for good")
+    let report = try plane.wait(
+      "\(Self.verify) --alone > report; ! grep '^D[23] ' report && cat report"
+    )
+    // The first block ends with a serving member; the later ones are for the hosts that are lost.
+    let option = try #require(
+      PrintedPlan.options(in: report).first { $0.heading.contains("go back") },
+      "\(report)"
+    )
+    let end = try #require(option.shell.firstRange(of: "  mkdir -p "), "\(report)").lowerBound
+    try follow(option.shell[..<end] + "  )", on: plane)
+    try plane.wait("kubectl create -n default cm after-$$ --request-timeout=5s")
+    #expect(try plane.wait(Self.list) == objects)
   }
 
   @Test(.enabled(if: peers == "lab", "runs with Tools/check lab"))

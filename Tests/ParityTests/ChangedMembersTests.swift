@@ -136,7 +136,6 @@ struct ChangedMembersTests {
     try cluster.run("for m in m1 m2 m3; do mv $m.db $m/member/snap/db; done")
     for name in ["m1", "m2"] { try tearLog(of: name, at: "middle") }
     let plan = try plan("m1", "m2", "m3")
-    try #require(plan.steps.isEmpty, "\(plan.summary)")
     try repair("m3", as: plan.summary)
     try start(2, knowing: [2])
     #expect(try cluster.keys(2) == ["first", "middle", "later"])
@@ -182,16 +181,15 @@ struct ChangedMembersTests {
   @Test func `a learner without a WAL does not get the id of a voter that is lost`() throws {
     try loseLogOfLearner()
     try cluster.run("rm -r m3/member")
-    let plan = try plan("m1", "m2", "m4")
-    try #require(plan.steps.isEmpty && !plan.summary.contains("m4 --name m3"), "\(plan.summary)")
-    let commands = plan.summary.matches(of: /`(assay member replace [^`]*)`/).map { String($0.1) }
-    try #require(commands.count == 2, "\(plan.summary)")
+    let some = try plan("m1", "m2", "m4")
+    #expect(!some.steps.contains { $0.command.contains("m4 --name m3") }, "\(some)")
+    let commands = try plan("m1", "m2", "m3", "m4").steps.map(\.command)
+    let count = (commands.lastIndex { $0.hasPrefix("assay repair") } ?? -1) + 1
+    try cluster.carryOut(Array(commands[..<count]))
     try cluster.start(0, 1, options: Self.options)
     try cluster.waitForLeader(0)
-    try cluster.carryOut([commands[0].replacing("DIR", with: "m3"), "rmdir m3/member/snap/db"])
-    try start(2, knowing: [0, 1, 2, 3])
-    try cluster.carryOut([commands[1].replacing("DIR", with: "m4"), "rmdir m4/member/snap/db"])
-    try launch(3, knowing: [0, 1, 2, 3])
+    try cluster.carryOut(Array(commands[count...]))
+    if count > 0 { try launch(3, knowing: [0, 1, 2, 3]) }
     try expectLearnerToFollow()
   }
 
@@ -284,7 +282,6 @@ struct ChangedMembersTests {
     try cluster.run("sleep \(pauseSeconds)")
     cluster.kill()
     let plan = try plan("m1", "m2")
-    try #require(plan.steps.isEmpty, "\(plan.summary)")
     // The kill usually comes before the commit index of the removal is written to the WAL.
     let waits = !plan.summary.hasPrefix("Start m1:")
     let alone = try Tool.assay("verify", scratch.path("m1"), "-w", "json").output

@@ -96,7 +96,7 @@ struct CleanVerdictTests {
     try folder.run("mv m/member/snap/db before/member/snap/db.tmp.1 && rm -r m && mv before m")
     let report = try folder.run("assay verify m")
     #expect(report.status == 4 && report.output.contains("do not start etcd"), "\(report)")
-    #expect(report.output.hasSuffix("next: assay repair m m/member/snap/db.tmp.1\n"), "\(report)")
+    #expect(report.output.contains("next: assay repair m m/member/snap/db.tmp.1 "), "\(report)")
     let repair = try folder.repair("m", "m/member/snap/db.tmp.1", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("new").keys() == ["early", "late"])

@@ -33,11 +33,11 @@ struct ClusterWithPastTests {
     try folder.run("rm m1/member/snap/db && rm -r m3 && mkdir m3")
     try folder.flipByteOfLog(of: "m1", in: "value of flipped")
     let report = try folder.run("assay verify m1 m2 m3").output
-    try #require(
-      !report.contains("set-aside") && report.contains("`assay repair m1 m2 --alone`"),
+    let repair = try #require(
+      report.firstMatch(of: /`(assay repair m\d m\d --alone)`/),
       "\(report)"
-    )
-    try cluster.run("assay repair m1 m2 --alone --output new --accept-loss")
+    ).1
+    try cluster.run("\(repair) --output new --accept-loss")
     #expect(try Set(folder.start("new").keys()).isSuperset(of: kept + ["early"]))
   }
 
@@ -98,7 +98,7 @@ struct ClusterWithPastTests {
     let report = try folder.run("assay verify m1 m2 m3").output
     #expect(!report.contains("needs no repair"), "\(report)")
     #expect(report.contains("`assay repair m3 m1 m2 --alone`"), "\(report)")
-    #expect(!report.contains("chooses: `assay repair m1"), "\(report)")
+    #expect(report.contains(/Option 1 .*history of m3;/), "\(report)")
   }
 
   @Test func `if all disks are empty, the last line restores the newest backup`() throws {

@@ -88,7 +88,7 @@ struct ComparedMembersTests {
     let scratch = try Scratch()
     let cluster = try killedCluster(release, scratch)
     try damageDatabase(cluster, "m2")
-    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     #expect(comparison.recovery.summary.hasPrefix("Start m1 and m3"))
     try cluster.start(0, 2)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
@@ -151,7 +151,7 @@ struct ComparedMembersTests {
   }
 
   @Test(arguments: Lab.releases(turn: 0))
-  func `without a quorum the best member fills the others, and nothing is lost`(
+  func `without a quorum one member goes on, the others join it, and no write is lost`(
     release: Release
   ) throws {
     let scratch = try Scratch()
@@ -162,18 +162,15 @@ struct ComparedMembersTests {
       try damageDatabase(cluster, member.name)
       try damageLog(cluster, member.name)
     }
-    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     #expect(comparison.bestMember == best)
     #expect(comparison.members.first { $0.path == best }?.source?.lostEntries == 0)
-    let place = try #require(cluster.members.firstIndex { $0.name == best })
     let commands = comparison.recovery.steps.map(\.command)
-    // If the block is pasted before that member runs, it must stop before it changes another one.
-    let block = commands.prefix { !$0.hasPrefix("etcd ") }
-      .map { $0.hasPrefix("assay member wait") ? $0 + " --timeout 1" : $0 }
-    #expect(throws: PeerError.self) { try cluster.run(block.joined(separator: " && ")) }
-    try cluster.run("! ls -d m?/member.old")
-    try cluster.start(place)
-    try cluster.carryOut(commands)
+    // If the steps are pasted before that member runs, they must stop before another one may start.
+    let count = try #require(commands.firstIndex { $0.hasSuffix("--running") })
+    try cluster.carryOut(Array(commands[..<count]))
+    #expect(throws: PeerError.self) { try cluster.run(commands[count] + " --timeout 1") }
+    try cluster.carryOut(Array(commands[count...]))
     for place in 0...2 {
       #expect(try cluster.keys(place).isSuperset(of: cluster.confirmedKeys()))
     }
@@ -181,7 +178,7 @@ struct ComparedMembersTests {
   }
 
   @Test(arguments: Lab.releases(turn: 1))
-  func `a database alone is restored by the printed commands, and loses what is said`(
+  func `with one database and no sound WAL, the printed commands lose at most what is said`(
     release: Release
   ) throws {
     let scratch = try Scratch()
@@ -190,11 +187,10 @@ struct ComparedMembersTests {
     for name in ["m1", "m2"] { try cluster.run("truncate -s 8192 \(name)/member/snap/db") }
     for name in ["m1", "m2", "m3"] { try damageLog(cluster, name) }
 
-    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     #expect(comparison.bestMember == "m3")
     let lost = try #require(comparison.members[2].source?.lostEntries)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
-    try cluster.start(0, 1, 2)
     let missing = try cluster.confirmedKeys().subtracting(cluster.keys(0))
     #expect(missing.count <= lost)
   }

@@ -58,7 +58,10 @@ struct DamagedForkTests {
     try folder.run("rm -r m1/member/wal")
     if isDatabaseDamaged { try folder.zeroPages(of: "m1", with: "new4-") }
     let report = try folder.run("assay verify m1 m2 m3").output
-    try #require(report.contains("Decide which history") && !report.contains("--yes"), "\(report)")
+    try #require(
+      report.contains("Decide which history") && !report.contains("\nPlan "),
+      "\(report)"
+    )
     #expect(report.contains(/history  m1: [^\/]* new0\n[^\/]* new7\n/), "\(report)")
     let command = try #require(report.firstMatch(of: /`(assay repair m1 .*?)`/), "\(report)").1
     let repair = try folder.run("\(command) --output new --accept-loss")
@@ -118,7 +121,7 @@ struct DamagedForkTests {
     try folder.zeroLog(of: "m", from: "new0-", to: "new7-")
     let report = try folder.run("assay verify m backups").output
     try #require(!report.contains("N2") && !report.contains("Decide"), "\(report)")
-    let command = try #require(report.firstMatch(of: /\n  (assay repair m .*)/), "\(report)").1
+    let command = try #require(report.firstMatch(of: /\n  (assay repair m [^|\n]*)/), "\(report)").1
     try #require(try folder.run(String(command)).status == 1)
     #expect(try folder.start("m").keys() == currentKeys)
   }
@@ -194,7 +197,7 @@ struct DamagedForkTests {
     let report = try folder.run("assay verify m old").output
     try #require(!report.contains("no committed entry is missing"), "\(report)")
     let step = try #require(
-      report.firstMatch(of: /(?s)LOSES entries.*?\n  (assay repair m old [^\n]*)/),
+      report.firstMatch(of: /(?s)LOSES entries.*?\n  (assay repair m old [^|\n]*)/),
       "\(report)"
     )
     try #require(try folder.run(String(step.1)).status == 1)

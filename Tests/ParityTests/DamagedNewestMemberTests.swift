@@ -35,7 +35,7 @@ struct DamagedNewestMemberTests {
   func `the plan keeps the later keys, and does not start the old quorum`(change: String) throws {
     try cluster.run(change)
     let summary = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery.summary
-    try #require(summary.hasPrefix("Start no member yet: m3 is damaged"), "\(summary)")
+    try #require(summary.hasPrefix("Start no member yet"), "\(summary)")
     let alone = try #require(summary.firstMatch(of: /`(assay repair m(\d) [^`]*)`/))
     try cluster.run(alone.1 + " --in-place --accept-loss")
     let place = try #require(Int(alone.2)) - 1

@@ -77,6 +77,6 @@ struct DamagedQuorumTests {
     try tear("m3")
     try cluster.run("rm -r m[12]/member")
     let report = try verify("m1 m2 m3")
-    #expect(report.contains("--alone") && !report.contains("(set -e"), "\(report)")
+    #expect(report.contains("repair m3 --alone") && !report.contains("replace m3"), "\(report)")
   }
 }

@@ -31,13 +31,18 @@ struct DeletedLogTests {
     }
   }
 
-  /// Runs the last command of a kind that `verify` prints, and returns the report.
+  /// Runs the first repair, or the restore to `NEW`, that `verify` prints, and returns the report.
   @discardableResult
   private func follow(_ kind: String) throws -> String {
     let report = try folder.run("assay verify m backups")
     try #require(report.status == 4, "\(report)")
     let commands = report.output.split { $0 == "`" || $0 == "\n" }.map { $0.drop { $0 == " " } }
-    let command = try #require(commands.last { $0.hasPrefix("assay \(kind) ") }, "\(report)")
+    let command = try #require(
+      commands.first {
+        $0.hasPrefix("assay \(kind) ") && (kind == "repair" || $0.contains(" NEW "))
+      },
+      "\(report)"
+    )
     let run = try folder.run(String(command))
     try #require(run.status <= 1, "\(run)")
     return report.output

@@ -99,7 +99,7 @@ struct DigestsOfClusterTests {
     try rollBack("1 2")
     try startWithoutQuorum(place)
     let report = try run("assay verify m1 m2 m3")
-    #expect(report.status == 4 && !report.output.contains("set-aside"), "\(report)")
+    #expect(report.status == 4 && !report.output.contains("\nPlan "), "\(report)")
     #expect(report.output.contains(/m[12] and m[12]: up to .* no key of its own/), "\(report)")
     cluster.kill()
     try cluster.start(0, 1, options: Self.options)
@@ -111,7 +111,7 @@ struct DigestsOfClusterTests {
     try writeDigests()
     for paths in ["m1.digest m2 m3", "m3 m1.digest m2.digest"] {
       let summary = try run("assay verify \(paths)").output
-      #expect(summary.contains("no committed entry is missing"), "\(paths): \(summary)")
+      #expect(summary.contains("then replace m3: nothing is lost"), "\(paths): \(summary)")
     }
     try cluster.start(0, 1, options: Self.options)
     #expect(try cluster.keys(0) == Self.all)
@@ -157,13 +157,12 @@ struct DigestsOfClusterTests {
     #expect(!written.output.contains("no committed entry is missing"), "\(written)")
   }
 
-  @Test func `a restore replaces the files of the only member without a WAL, too`() throws {
+  @Test func `a recovery replaces the files of the only member without a WAL, too`() throws {
     try rollBack("1")
     try cluster.run("rm -r m1/member/wal && truncate -s 1000 m[23]/member/wal/*.wal")
     let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
-    try #require(plan.summary.hasPrefix("Restore"), "\(plan.summary)")
+    try #require(plan.summary.contains("go on alone"), "\(plan.summary)")
     try cluster.carryOut(plan.steps.map(\.command))
-    try cluster.start(0, 1, 2, options: Self.options)
     for place in 0..<3 { #expect(try cluster.keys(place) == Self.all) }
   }
 }

@@ -30,24 +30,11 @@ struct FiveMembersTests {
 
   @Test func `two members without a WAL are replaced one after the other`() throws {
     try cluster.run("rm -r m1/member/wal m2/member/wal")
-    let summary = try summary("m1 m2 m3 m4 m5")
-    let commands = summary.matches(of: /`([^`]*)`/).map { String($0.1) }
-    try #require(summary.hasPrefix("Start m3, m4 and m5") && commands.count == 3, "\(summary)")
+    let plan = try Comparison.of("m1 m2 m3 m4 m5", in: cluster.folder).recovery
+    try #require(plan.summary.hasPrefix("Start m3, m4 and m5, then replace m1 and m2"), "\(plan)")
     try cluster.start(2, 3, 4)
-    try cluster.carryOut([commands[0]])
-    for place in 0...1 {
-      let name = cluster.members[place].name
-      let command = commands[place + 1].replacing("DIR", with: name)
-      try cluster.run("\(command) --timeout 120 >said && rmdir \(name)/member/snap/db")
-      let said = try String(contentsOfFile: scratch.path("said"), encoding: .utf8)
-      let list = try #require(said.firstMatch(of: /ETCD_INITIAL_CLUSTER="?([^"\s]+)/), "\(said)")
-      try cluster.start(
-        place,
-        options: ["--initial-cluster", String(list.1), "--initial-cluster-state", "existing"]
-      )
-      try cluster.waitForLeader(place)
-      #expect(try cluster.keys(place) == ["first", "later"])
-    }
+    try cluster.carryOut(plan.steps.map(\.command))
+    for place in 0...1 { #expect(try cluster.keys(place) == ["first", "later"]) }
   }
 
   @Test func `a repair of a minority does not promise that nothing is lost`() throws {

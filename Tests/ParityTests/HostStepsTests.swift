@@ -77,7 +77,7 @@ struct HostStepsTests {
     let others = "\(ssh.options) ssh://cp2$PWD/m2 ssh://cp3$PWD/m3"
     let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify ssh://cp1$PWD/m1 \(others)")
     #expect(
-      run.output.contains("Change nothing yet") && !run.output.contains("set-aside"),
+      run.output.contains("Plan (whole)"),
       "\(run)"
     )
     let steps = try commands("verify m1 \(others)", in: scratch)

@@ -73,7 +73,7 @@ struct LaggingMemberTests {
     try cutWAL(of: "m1", at: "acknowledged")
     try cluster.run("head -c -32 early.db >m1/member/snap/db && rm m2/member/snap/db")
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
-    let started = try #require(plan.summary.firstMatch(of: /[sS]tart ([^,;:]*)/)?.1)
+    let started = try #require(plan.summary.firstMatch(of: /[sS]tart ((?:m\d|, | and )+)/)?.1)
     try #require(started.contains("m2") && !plan.summary.contains("if stopped"), "\(plan.summary)")
     let commands = plan.steps.map(\.command)
     let count = (commands.lastIndex { $0.hasPrefix("assay repair") } ?? -1) + 1

@@ -39,10 +39,10 @@ struct LostCommitTests {
     let report = try verify()
     #expect(report.status == 4 && report.output.contains("Decide which history"), "\(report)")
     #expect(
-      report.output.contains(/\n +lost\n/) && !report.output.contains("member replace m3"),
+      report.output.contains(/\n +lost\n/) && !report.output.contains("\nPlan "),
       "\(report)"
     )
-    #expect(report.output.contains("`assay verify m1 m2`"), "\(report)")
+    #expect(report.output.contains("history of m1 and m2; start m1 and m2"), "\(report)")
     try cluster.start(0, 1, options: Self.options)
     #expect(try cluster.keys(0) == ["other", "shared"])
   }

@@ -55,7 +55,6 @@ struct LostSnapshotsTests {
     try cluster.run("rm m?/member/snap/db")
     try cluster.failToStart(0, 1, 2)
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
-    try #require(plan.steps.isEmpty, "\(plan.summary)")
     let command = try #require(plan.summary.firstMatch(of: /`(assay repair m([123]) [^`]*)`/))
     try cluster.run(command.1 + " --in-place --accept-loss")
     let place = try #require(Int(command.2)) - 1

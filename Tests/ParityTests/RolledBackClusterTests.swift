@@ -54,7 +54,7 @@ struct RolledBackClusterTests {
       try folder.cutLog(of: name, before: "shared4-")
     }
     let report = try folder.run("assay verify m1 m2 m3").output
-    try #require(report.contains("Decide which") && !report.contains("set-aside"), "\(report)")
+    try #require(report.contains("Decide which") && !report.contains("\nPlan "), "\(report)")
     #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
   }
 
@@ -93,7 +93,7 @@ struct RolledBackClusterTests {
     try folder.run("rm -r m3 && mv old/m3 . && cp new.db copy.db")
     for name in ["m1", "m2"] { try damageBeforeFork(name) }
     let report = try folder.run("assay verify m3 m1 m2 new.db copy.db").output
-    try #require(report.contains("Decide which") && !report.contains("--in-place"), "\(report)")
+    try #require(report.contains("Decide which") && !report.contains("\nPlan "), "\(report)")
     #expect(report.contains(/history  new.db and copy.db: [^\/]* new0\n/), "\(report)")
     let restore = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)")
     try #require(try folder.run(String(restore.1)).status == 0)
@@ -106,7 +106,7 @@ struct RolledBackClusterTests {
     try run("new", count: 8)
     try damageBeforeFork("m3")
     let report = try folder.run("assay verify m1 m2 m3 old.db").output
-    let repair = try #require(report.firstMatch(of: /\n  (assay repair m3 .*)/), "\(report)")
+    let repair = try #require(report.firstMatch(of: /\n  (assay repair m3 [^|\n]*)/), "\(report)")
     try #require(try folder.run(String(repair.1)).status == 1)
     try cluster.start(0, 2, options: Self.options)
     #expect(try cluster.keys(2) == Set(Self.currentKeys))
@@ -125,7 +125,7 @@ struct RolledBackClusterTests {
     try folder.run("rm -r m2 && mv old/m2 . && rm -r m?/member/wal")
     try folder.zeroPages(of: "m1", with: "new2-")
     let report = try folder.run("assay verify m2 m1 m3").output
-    try #require(report.contains("decide which history"), "\(report)")
+    try #require(report.contains("Decide which history"), "\(report)")
     #expect(report.contains("`assay repair m2 "), "\(report)")
     let name = report.contains("`assay repair m1 ") ? "m1" : "m3"
     #expect(try keysAfterRepair(of: name, in: report) == Self.currentKeys)

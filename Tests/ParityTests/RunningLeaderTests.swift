@@ -89,8 +89,10 @@ struct RunningLeaderTests {
     try cluster.putAndBackUp("later")
     cluster.kill(2)
     try cluster.run(damage)
-    let summary = try Comparison.of(paths, in: cluster.folder).recovery.summary
-    try #require(summary.hasSuffix("`assay member replace`."), "\(summary)")
+    let plan = try Comparison.of(paths, in: cluster.folder).recovery
+    let texts = plan.steps.map(\.command) + [plan.summary]
+    try #require(texts.contains { $0.contains("assay member replace") }, "\(plan)")
+    try #require(!plan.steps.contains { $0.command.contains("--alone") }, "\(plan)")
     try cluster.carryOut([
       "assay member replace m3 --name m3 --endpoints \(cluster.members[0].clientURL) --no-start --yes"
     ])

@@ -75,7 +75,7 @@ struct TriedClusterTests {
     try cluster.run("ETCDCTL_API=2 etcdctl --endpoints \(server.endpoint) --no-sync get /v2")
   }
 
-  @Test func `no steps fill members from an empty cluster if a backup has keys`() throws {
+  @Test func `no plan goes on with an empty cluster if a backup has keys`() throws {
     for number in 10..<22 { try cluster.control(0, "put", "filler", "value \(number)") }
     try cluster.putAndBackUp("full")
     cluster.kill()
@@ -86,8 +86,12 @@ struct TriedClusterTests {
       "rm -r m1/member/wal/* && : >m2/member/wal/0000000000000000-0000000000000000.wal"
     )
     let plan = try Comparison.of("m3 m1 m2 full0.db", in: cluster.folder).recovery
-    #expect(plan.steps.isEmpty && plan.summary.contains("snap restore full0.db"), "\(plan)")
-    #expect(plan.summary.hasPrefix("Start no member"), "\(plan)")
+    #expect(plan.summary.contains("m3/member.old has more data"), "\(plan)")
+    try cluster.run("rm -r m?/member.old")
+    let next = try Comparison.of("m3 m1 m2 full0.db", in: cluster.folder).recovery
+    let first = next.steps.first { $0.command.contains(/assay (repair|snap restore)/) }
+    #expect(first?.command.hasPrefix("assay snap restore full0.db") == true, "\(next)")
+    #expect(next.summary.hasPrefix("Start no member"), "\(next)")
   }
 
   @Test func `a member without a WAL does not get the segment of another one`() throws {

@@ -131,7 +131,7 @@ struct WholePlanTests {
     try cluster.start(0, 1, 2, options: Self.quick)
     try cluster.putAndBackUp("a")
     let check = "assay member wait --endpoints=\(cluster.members[0].clientURL)"
-    #expect(try shell(check, cluster).output.contains("have the same keys"))
+    #expect(try shell(check, cluster).output.contains("have the same hash"))
     cluster.kill(2)
     try cluster.run("LC_ALL=C sed -i 's/value of a/VALUE of a/g' m3/member/snap/db")
     try cluster.start(2, options: Self.quick)

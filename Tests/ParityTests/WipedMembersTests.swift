@@ -292,7 +292,7 @@ struct WipedMembersTests {
     #expect(try cluster.keys(0).isEmpty)
     cluster.kill()
     let report = try assay("verify m1 m2 m3")
-    #expect(report.output.contains("chooses: `assay repair m3 m1 m2 --alone`"), "\(report)")
+    #expect(report.output.contains("before. For m3: `assay repair m3 m1 m2 --alone`"), "\(report)")
     #expect(!report.output.contains("needs no repair"), "\(report)")
   }
 

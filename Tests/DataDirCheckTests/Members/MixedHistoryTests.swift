@@ -1,4 +1,5 @@
 import AssayKit
+import ByteCoding
 import DamageRecipes
 import DataDirCheck
 import DataDirComparison

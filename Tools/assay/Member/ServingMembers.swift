@@ -36,36 +36,25 @@ struct ServingMembers {
   private func compare(seconds: Int) throws -> ExitStatus {
     let voters = try cluster.members().filter { !$0.isLearner }
     let ids = try urls.map { try cluster.catchUp(at: $0).memberID }
-    let present = try voters.filter {
-      try ids.contains($0.id) || cluster.find($0, at: $0.clientURLs) != nil
+    var (present, absent) = ([RunningMember](), [String]())
+    for voter in voters {
+      switch try cluster.find(voter, at: ids.contains(voter.id) ? urls : voter.clientURLs) {
+      case .success(let found): present.append(found)
+      case .failure(let refusal) where ids.contains(voter.id): throw refusal
+      case .failure(let refusal): absent.append(refusal.reason)
+      }
     }
-    guard !present.contains(where: \.name.isEmpty) else {
+    guard let first = present.first, !present.contains(where: \.member.name.isEmpty) else {
       throw Refusal(reason: "a new member has not told its name yet", isTemporary: true)
     }
-    let found = try cluster.compareHashes(
-      at: urls[0],
-      with: present.filter { $0.id != ids[0] },
-      seconds: seconds
-    )
-    guard found.differing.isEmpty else {
-      throw Refusal(
-        reason:
-          "at revision \(found.revision), \(listed(found.differing.map(\.title))) and \(shown(urls[0])) "
-          + "have different keys; verify the directories of all members together"
-      )
+    switch try LiveComparison(cluster, seconds: max(seconds, 10)).of(
+      first,
+      with: Array(present.dropFirst())
+    ) {
+    case .same(let line): host.tell(present.count == 1 ? "\(first.member.title) serves" : line)
+    case .different(let line): throw Refusal(reason: "\(line); \(LiveComparison.advice)")
     }
-    let names = listed(present.map(\.title))
-    if present.count == 1 {
-      host.tell("\(names) serves revision \(found.revision)")
-    } else if found.count + 1 == present.count {
-      host.tell("\(names) serve, and have the same keys at revision \(found.revision)")
-    } else {
-      host.tell("\(names) serve; only \(found.count + 1) run the same release and were compared")
-    }
-    let absent = voters.filter { voter in !present.contains { $0.id == voter.id } }
-    if !absent.isEmpty {
-      host.tell("no answer from \(listed(absent.map(\.title))), so no comparison")
-    }
+    for reason in absent { host.tell("not compared: \(reason)") }
     return .clean
   }
 }

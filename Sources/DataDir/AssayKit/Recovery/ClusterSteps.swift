@@ -59,14 +59,17 @@ struct ClusterSteps {
     areListed: Bool
   ) -> [RecoveryStep] {
     let control = control(of: serving.filter(\.isVoter))
-    // etcd adds no member while another one is down, so the later ones are removed first.
-    var steps = joining.dropFirst().filter { areListed && $0.seat.isListed }.map { seat, _ in
+    // etcd adds no member while another voter is down, so the later ones are removed first.
+    let (voters, learners) = (joining.filter(\.seat.isVoter), joining.filter { !$0.seat.isVoter })
+    var steps = voters.dropFirst().filter { areListed && $0.seat.isListed }.map { seat, _ in
       let command = control.command.adding(["member", "remove", seat.record.idText])
       return RecoveryStep(command, .removeMember(name: seat.name), hints: control.hints)
     }
     var cluster = serving
-    for (seat, losses) in joining {
-      cluster.append(seat)
+    let waiting = areListed ? learners : []
+    cluster += waiting.map(\.seat)
+    for (seat, losses) in voters + waiting {
+      if seat.isVoter { cluster.append(seat) }
       steps += makeDirectory(seat)
       var new = NewMember(
         member: withClientURLs(seat),

@@ -28,13 +28,13 @@ struct ClusterSurvey {
   /// Surveys all paths, or keeps one of their histories and gives up the others.
   ///
   /// - Throws: `FileError` if a file cannot be read a second time.
-  init(_ outage: Outage, keeping history: MembersReport.History? = nil) throws {
+  init(_ outage: Outage, keeping history: Side? = nil) throws {
     self.outage = outage
     sites =
       history.map { $0.paths.compactMap { path in outage.sites.first { $0.path == path } } }
       ?? outage.sites
     comparison = history == nil ? outage.comparison : nil
-    isSplit = comparison?.isUndecided == true
+    isSplit = history == nil && !outage.sides.isEmpty
     obstacle = history == nil ? Preparation(outage).plan : nil
     guard obstacle == nil, !isSplit else { return }
     findSeats()
@@ -242,9 +242,10 @@ struct ClusterSurvey {
       $0.problem == .laterDatabase && $0.severity == .error
     }
     return !isMended
-      && (comparison.laterMembers.map(\.index) + unused.compactMap(\.place.index)).contains {
-        $0 > reached
-      }
+      && (comparison.laterMembers.filter(\.hasRows).map(\.index) + unused.compactMap(\.place.index))
+        .contains {
+          $0 > reached
+        }
   }
 
   /// Whether the members that go on and the unnamed ones can elect a leader that has all entries.
@@ -265,7 +266,10 @@ struct ClusterSurvey {
     if isSafe, going >= needed { return .kept }
     if unnamed.isEmpty { return .lost }
     let isAllRead = unplaced.isEmpty && outage.setting.gaps.unread.isEmpty
-    return isSafe && isAllRead && going + unnamed.count >= needed
+    // Nobody is given up on the word of a repaired member and of one that was not seen.
+    let trusted =
+      voters.contains(where: \.isLost) ? voters.count { $0.goesOn && $0.repair == nil } : going
+    return isSafe && isAllRead && trusted + unnamed.count >= needed
       ? .keptWithUnnamed : .unknown
   }
 }

@@ -77,7 +77,8 @@ struct MemberSite {
       case .indexBeyondLog, .memberUnnamed: isError ? restoreCopy : nil
       case .copiedMember:
         root.map { root in
-          let start = product?.reset ?? ["etcd", "--data-dir", root, "--force-new-cluster"]
+          let start =
+            product?.reset(of: root) ?? ["etcd", "--data-dir", root, "--force-new-cluster"]
           return [RecoveryStep(start, .startCopy)]
         }
       case .votersNeverStarted: dropAbsentVoters

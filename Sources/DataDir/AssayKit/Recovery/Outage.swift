@@ -5,6 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
+internal import Histories
 
 /// All that is known of the named paths, before anything is decided.
 struct Outage {
@@ -30,6 +31,29 @@ struct Outage {
   var paths: [String] {
     setting.gaps.missing + reports.map(\.path)
       + setting.gaps.empty.filter { !setting.gaps.missing.contains($0) }
+  }
+
+  /// The histories between which the operator must choose; empty if there is only one.
+  ///
+  /// The comparison needs a WAL to tell them. Without any, the rows of the directories do.
+  var sides: [Side] {
+    guard let comparison, comparison.clusterID == nil, !comparison.isUndecided,
+      let tree = setting.histories
+    else {
+      return (comparison?.histories ?? []).map(Side.init)
+    }
+    var groups: [[String]] = []
+    for site in comparison.newestFirst(sites.filter { $0.root != nil }) {
+      if let place = groups.firstIndex(where: { !tree.conflict($0[0], site.path) }) {
+        groups[place].append(site.path)
+      } else {
+        groups.append([site.path])
+      }
+    }
+    let backups = sites.filter { $0.root == nil }.map(\.path)
+    return groups.count < 2
+      ? []
+      : groups.map { group in Side(paths: group + backups.filter { !tree.conflict(group[0], $0) }) }
   }
 
   /// Returns what the comparison says of a path; nil without one.
@@ -85,5 +109,27 @@ struct Outage {
       }
     }
     return plan
+  }
+}
+
+/// The paths that have one of several histories.
+struct Side {
+  let paths: [String]
+  /// The keys that no other history has in this state; nil if they are not known.
+  var ownKeys: [[UInt8]]?
+  /// The leases, users and the like that only it has changed.
+  var ownChanges: [DataLoss] = []
+  /// Whether no client has written a key in it.
+  var isEmpty = false
+}
+
+extension Side {
+  fileprivate init(_ history: MembersReport.History) {
+    self.init(
+      paths: history.paths,
+      ownKeys: history.ownKeys,
+      ownChanges: history.ownBuckets.map { DataLoss(.changed, .bucket($0)) },
+      isEmpty: history.revision == 1 && history.ownKeys?.isEmpty == true
+    )
   }
 }

@@ -25,9 +25,10 @@ struct PlanNotes {
   /// - Throws: `FileError` if a data directory cannot be listed.
   func summary() throws -> String {
     guard !plan.summary.isEmpty else { return "" }
-    let before = [deleted, subfolders, separateLog, lostCommits]
+    let before = [deleted, subfolders, separateLog, lostCommits ?? laterCommits]
     let after = [
-      unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers, copies, digests, misplaced,
+      learners, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers, copies, digests,
+      misplaced,
       fullDisks,
       try setAside(),
     ]
@@ -99,6 +100,23 @@ struct PlanNotes {
     return
       "Before you start or change any member, verify with the directory of \(survey.unnamed.titles) too, "
       + "which may still have the missing entries. To give them up instead:"
+  }
+
+  private var laterCommits: String? {
+    guard startsMembers,
+      let later = survey.comparison?.laterMembers.max(by: { $0.index < $1.index })
+    else { return nil }
+    let further = survey.unnamed.isEmpty ? "a later backup" : "the other members"
+    return
+      "\(shown(outage.sites[later.place].path)) shows acknowledged writes that none of these files has, so "
+      + "first verify with \(further) too. To go on without them:"
+  }
+
+  /// A cluster that goes on alone forgets who was a learner.
+  private var learners: String? {
+    let learners = survey.seats.filter { !$0.isVoter && plan.fate(of: $0.directory) == .replaced }
+    guard plan.way == .rebuild, !learners.isEmpty else { return nil }
+    return "Then add \(learners.titles) anew with `etcdctl member add --learner`."
   }
 
   private var unnamed: String? {

@@ -115,6 +115,14 @@ struct PlanWriter {
         [DataLoss(.lost, .told("the entries that the comparison names"))]
       )
     }
+    if let later = comparison.laterMembers.max(by: { $0.index < $1.index }),
+      let kept = comparison.sources.first?.keptIndex, kept < later.index
+    {
+      return (
+        "they have all but the lost entries above",
+        [DataLoss(.lost, .entries(kept + 1...later.index))]
+      )
+    }
     if let place = comparison.forkedBackup {
       let path = comparison.members[place].path
       return (
@@ -239,13 +247,20 @@ struct PlanWriter {
       ? ""
       : "No file shows which member had \(listed(unplaced)). If the others serve, replace it: `assay member replace "
         + "\(shellWord(survey.unplaced[0])) --name NAME`. Otherwise: "
+    let running = survey.seats.filter { $0.goesOn && $0.isRunning }
+    let lost = survey.seats.filter(\.isLost)
+    let ifServing =
+      running.isEmpty || lost.isEmpty
+      ? ""
+      : " But etcd runs on \(running.titles). If it still takes writes, there is a quorum: then only "
+        + "replace \(lost.titles), with `assay member replace`."
     let first = Rebuild(survey).preview ?? Restore(survey).preview
     return RecoveryPlan(
       .ask,
       "\(owner)Before you start or change any member, verify with the directory of \(names) too, which may "
         + "have later writes. If \(survey.unnamed.count > 1 ? "they are" : "it is") lost for good, "
         + "`\(outage.verify(outage.paths, adding: ["--alone"]).text)` prints the steps."
-        + (first.map { " " + $0 } ?? "")
+        + (first.map { " " + $0 } ?? "") + ifServing
     )
   }
 }

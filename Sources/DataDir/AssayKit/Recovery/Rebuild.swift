@@ -40,7 +40,11 @@ struct Rebuild {
       option(site, $0.offer, $0.title, raisesRevision: $0.isRaised)
     }
     let isUnproven = survey.comparison?.laterBackup?.isProven == false
-    if isUnproven || !options.contains(where: \.suitsKubernetes) { options += restore.options }
+    if isUnproven || !options.contains(where: \.suitsKubernetes) {
+      // A member that has started on an empty directory has nothing to keep.
+      let isEmpty = site.report.verdict != .errors && site.parts.backend?.revision ?? 1 <= 1
+      options.insert(contentsOf: restore.options, at: isEmpty ? 0 : options.count)
+    }
     let others = joining(site, offer)
     let name = shown(site.path)
     guard outage.sites.count > 1 || !others.isEmpty else {
@@ -49,11 +53,19 @@ struct Rebuild {
     let action =
       others.isEmpty
       ? "Repair \(name), then start it"
-      : "No quorum is left. Let \(name) go on alone, then add \(others.titles) anew"
+      : "Let \(name) go on alone, then add \(others.titles) anew"
     let end = offer.grade == .whole && givenUp.isEmpty ? "nothing is lost" : "that loses least"
+    // The report on a damaged single member has said why it needs a repair.
+    guard !others.isEmpty || site.report.verdict != .errors || RepairGoal(aim(of: site)).goesOnAlone
+    else {
+      return RecoveryPlan(.rebuild, "\(action): \(end).", options: options)
+    }
+    let cause =
+      survey.isBehindOtherFiles
+      ? "other files have later writes than the members" : "no quorum is left"
     return RecoveryPlan(
       .rebuild,
-      "\(action): \(end). \(preview(of: site, offer))",
+      "Start no member yet: \(cause). \(action): \(end). \(preview(of: site, offer))",
       options: options
     )
   }
@@ -141,7 +153,9 @@ struct Rebuild {
     }
     // No proof has seen what only a digest shows.
     let unseen = outage.compared(site)?.member.source?.losses ?? []
-    if others.count < sources(beside: site).count, !unseen.isEmpty, offer?.grade != .whole {
+    if others.count < sources(beside: site).count, !unseen.isEmpty,
+      offer?.grade != .whole || unseen.contains(where: \.isCertain)
+    {
       offer?.step.losses += unseen
       offer?.grade = .unproven
     }
@@ -224,7 +238,16 @@ struct Rebuild {
     repair.losses += givenUp.filter { loss in
       !repair.losses.contains { Set(loss.keys).isSubset(of: $0.keys) }
     }
-    if outage.reports.count == 1, offer.grade != .whole { repair.hints.append(.nameBackups) }
+    // The proof lets the first path choose the history, and sets others aside in silence.
+    let forked = others.compactMap(\.site?.path).filter {
+      outage.setting.histories?.conflict(site.path, $0) == true
+    }
+    if givenUp.isEmpty, offer.grade != .whole {
+      repair.losses += forked.map { DataLoss(.mayBeLost, .otherHistory($0)) }
+    }
+    if outage.reports.allSatisfy({ $0.kind == .dataDir }), offer.grade != .whole {
+      repair.hints.append(.nameBackups)
+    }
     if first.isEmpty { repair.hints.insert(.thenStart, at: 0) }
     var all =
       [repair] + steps.setAside(others, loses: repair.losses)

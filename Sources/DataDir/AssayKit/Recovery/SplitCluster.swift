@@ -8,7 +8,7 @@ internal import Histories
 /// The plan for files with several histories: that of each history, with the others given up.
 struct SplitCluster {
   private let outage: Outage
-  private var histories: [MembersReport.History] { outage.comparison?.histories ?? [] }
+  private var histories: [Side] { outage.sides }
 
   init(_ outage: Outage) { self.outage = outage }
 
@@ -54,10 +54,10 @@ struct SplitCluster {
   }
 
   /// Returns what only the other histories have.
-  private func losses(of kept: MembersReport.History) -> [DataLoss] {
+  private func losses(of kept: Side) -> [DataLoss] {
     histories.filter { $0.paths != kept.paths }.flatMap { other -> [DataLoss] in
       let subject = DataLoss.Subject.otherHistory(other.paths[0])
-      let buckets = other.ownBuckets.map { DataLoss(.changed, .bucket($0)) }
+      let buckets = other.ownChanges
       guard let keys = other.ownKeys else { return [DataLoss(.mayBeLost, subject)] + buckets }
       return (keys.isEmpty ? [] : [DataLoss(.lost, subject, keys: keys)]) + buckets
     }
@@ -76,9 +76,4 @@ struct SplitCluster {
       ?? "the files have \(sides.count) different histories"
     return "\(start): \(sides.joined(separator: " against ")); decide which to keep"
   }
-}
-
-extension MembersReport.History {
-  /// Whether no client has written a key in it.
-  fileprivate var isEmpty: Bool { revision == 1 && ownKeys?.isEmpty == true }
 }

@@ -78,22 +78,26 @@ struct Supervision {
       steps[goesBack].hints.append(.restartClients)
     }
     changed.removeAll { shortenReplacement(of: $0, in: &steps) }
-    let started = steps.filter(\.purpose.restartsByHand).compactMap(\.directory)
-    for directory in changed + started.filter({ !changed.contains($0) }) {
+    let restarted = steps.filter(\.purpose.restartsByHand).compactMap(\.directory)
+    for directory in changed + restarted.filter({ !changed.contains($0) }) {
       addStart(of: directory, to: &steps)
     }
     let made = steps.filter { $0.purpose == .makeDirectory }.map(\.directory)
     let stops = changed.flatMap { directory in
       // No server has the files of a directory that does not exist.
-      self.stop(directory).dropLast(made.contains(directory) ? 1 : 0).map { $0.on(directory) }
+      (self.stop(directory) + copy(directory)).filter { step in
+        !made.contains(directory) || [.stopService, .stopPod(name: "etcd")].contains(step.purpose)
+      }.map { $0.on(directory) }
     }
     guard let manifest = apiServer, goesBack != nil || isAPIServerStopped && !changed.isEmpty else {
       return stops + steps
     }
     let (stopped, name) = (Supervisor.stoppedPath(of: manifest), "the API server")
     let stop = RecoveryStep(["mv", manifest, stopped], .stopPod(name: name))
-    // It must come back also if the last check fails.
-    let end = steps.last?.purpose == .waitUntilServing ? steps.count - 1 : steps.count
+    // It comes back with its etcd, also if a check fails or other members are still to join.
+    let started = steps.firstIndex { $0.purpose == .startPod(name: "etcd") }
+    let end =
+      started.map { $0 + 1 } ?? steps.firstIndex { $0.purpose == .waitUntilServing } ?? steps.count
     steps.insert(RecoveryStep(["mv", stopped, manifest], .startPod(name: name)), at: end)
     return (isAPIServerStopped ? [] : [stop]) + stops + steps
   }
@@ -143,6 +147,17 @@ struct Supervision {
     )
     let purpose: Purpose = own?.isOfKubelet == true ? .stopPod(name: "etcd") : .stopService
     return (own?.stopCommands ?? []).map { RecoveryStep($0, purpose) } + [wait]
+  }
+
+  /// Returns the copy that comes before steps which have not been tried under the supervisor.
+  private func copy(_ directory: String) -> [RecoveryStep] {
+    let untried =
+      deployment(of: directory)?.untriedSteps(in: directory)
+      ?? RancherProduct(owning: directory)?.untriedSteps(in: directory)
+    guard let untried else { return [] }
+    return untried.copyCommands.enumerated().map { place, command in
+      RecoveryStep(command, .copyFirst(caution: place == 0 ? untried.caution : "copies the member"))
+    }
   }
 
   /// Adds the start of a member after its last change, or makes its supervisor do the start.

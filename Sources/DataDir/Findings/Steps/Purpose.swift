@@ -28,6 +28,8 @@ package enum Purpose: Equatable, Sendable {
 
   /// Stops a server or an API server, by what is known of its supervisor.
   case stopPod(name: String), stopService, waitUntilStopped(product: String?, isStopped: Bool)
+  /// Copies a stopped member before steps that have not been tried under its supervisor.
+  case copyFirst(caution: String)
   /// Starts it again in the same way.
   case setFlags, endForce, allowStartWithNewFlags, startPod(name: String), startService
 
@@ -59,10 +61,10 @@ package enum Purpose: Equatable, Sendable {
 }
 
 extension Purpose {
-  /// Whether it only makes sure that a server does not run.
+  /// Whether it only makes sure that a server does not run, and that its files are safe.
   package var stopsServer: Bool {
     switch self {
-    case .stopPod, .stopService, .waitUntilStopped: true
+    case .stopPod, .stopService, .waitUntilStopped, .copyFirst: true
     case _: false
     }
   }
@@ -143,7 +145,7 @@ extension Purpose {
     case .checkLiveCopy: "checks a consistent copy that the running server makes"
     case .saveLiveCopy: "makes a consistent copy, if the server is still running"
     case .undoTextMode(let original): "writes the original to \(shown(original))"
-    case .recoverOriginal(let how): how
+    case .recoverOriginal(let text), .copyFirst(let text): text
     case .keepFoundFile: "keeps the old file under another name"
     case .placeOriginal: "puts the original in its place"
     case .ownOriginal: "gives it the owner of the old file; then verify the directory again"
