@@ -27,7 +27,7 @@ struct StepsTests {
         + "assay verify --deployment env | grep '^  [a-z#()]' | grep -v 'wait --endpoints'; echo 'echo status $?'; } > pasted; "
         + "PATH=${ASSAY%/*}:$PATH \(shell) < pasted | grep -e ^systemctl -e ^status; ls d"
     )
-    let whole = "systemctl start --no-block store\nstatus 0\nmember\nmember.before-repair\n"
+    let whole = "systemctl start store --no-block\nstatus 0\nmember\nmember.before-repair\n"
     let rest = failing == "stop" ? "status 1\nmember\n" : whole
     #expect(pasted.output == "systemctl stop store\n" + rest, "\(pasted.errors)")
   }
@@ -57,7 +57,7 @@ struct StepsTests {
     )
     let steps = try desk.steps("--deployment \(directory)/config")
     #expect(
-      steps.first == "systemctl stop own" && steps.last == "systemctl start --no-block own",
+      steps.first == "systemctl stop own" && steps.last == "systemctl start own --no-block",
       "\(steps)"
     )
     #expect(steps.contains { $0.hasSuffix("rke2-killall.sh") } == (product == "rke2"))

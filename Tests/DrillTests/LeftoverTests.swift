@@ -21,7 +21,7 @@ struct LeftoverTests {
     )
     let report = try cluster.attempt("assay verify --deployment m3.env")
     #expect(report.errors.contains("--force-new-cluster"), "\(report)")
-    try #require(report.output.contains("systemctl start --no-block m3"), "\(report)")
+    try #require(report.output.contains("systemctl start m3 --no-block"), "\(report)")
     try cluster.run(pastedSteps(of: report.output))
     try cluster.put(21...21)
     #expect(try cluster.keyCount(3) == 21)

@@ -17,7 +17,6 @@ final class ServedCluster {
   private static let systemctl = """
     #!/bin/bash
     cd "${0%/*}/.." && echo "$*" >> calls
-    set -- "$1" "${@: -1}"
     case $1 in
       start) set -a; . "./$2.env"
         for open in /proc/$$/fd/*; do n=${open##*/}; ((n > 2 && n < 255)) && exec {n}>&-; done

@@ -84,7 +84,7 @@ final class SimulatedHost: MemberHost {
   func run(_ command: ShellCommand, in folder: String, seconds: Int) throws {
     choices.note(command.text)
     try step {
-      if command.text == "systemctl start --no-block etcd" { isWanted = true }
+      if command.text == "systemctl start etcd --no-block" { isWanted = true }
       guard command.text == "systemctl stop etcd" else { return }
       isWanted = false
       try network.stop(0)

@@ -38,7 +38,7 @@ package enum Supervisor: Equatable, Sendable {
     switch self {
     case .kubelet(let live, let stopped, _): ["mv", stopped, live]
     // With `Type=notify`, the start of a unit ends only when etcd has a quorum.
-    case .systemd(let unit): ["systemctl", "start", "--no-block", unit]
+    case .systemd(let unit): ["systemctl", "start", unit, "--no-block"]
     case .compose(_, _, let container?): ["docker", "start", container]
     case .compose(let command, let service, nil):
       ShellCommand(command + ["up", "-d", "--no-deps", service])

@@ -28,13 +28,7 @@ final class MemberService {
   }
 
   /// The command that starts etcd, and does not wait for it; nil if none is known.
-  ///
-  /// With `Type=notify`, `systemctl start` would end only once etcd has joined a quorum.
-  var startCommand: ShellCommand? {
-    guard let supervisor = deployment?.supervisor else { return nil }
-    guard case .systemd = supervisor else { return supervisor.start }
-    return supervisor.start.adding(["--no-block"])
-  }
+  var startCommand: ShellCommand? { deployment?.supervisor?.start }
 
   /// Stops etcd, and waits for its end.
   func stop() throws {

@@ -38,7 +38,13 @@ struct Preparation {
       "Do not stop etcd: it still has the deleted database of \(shown(directory)) open, and that "
         + "copy is gone when it ends.",
       [
-        RecoveryStep(["assay", "snap", "backup", file, copy], .saveDeleted),
+        RecoveryStep(
+          ["assay", "snap", "backup", file, copy, "--accept-loss"],
+          .saveDeleted,
+          loses: [
+            DataLoss(.mayBeLost, .told("the writes after its last commit, which only the WAL had"))
+          ]
+        ),
         RecoveryStep(outage.verify(paths + [copy]), .verifyAll),
       ]
     )
