@@ -113,6 +113,8 @@ struct CatalogueWordTests {
   /// together from parts or belong to another architecture.
   private static let exceptions: [Release: Set<String>] = [
     .v3_4: [
+      "assertion failed: tx closed",
+      "ignored file ….broken in wal",
       "rejected Raft message to mismatch member",
       "rejected message to mismatch member",
       "failed to unmarshal lease proto",
@@ -131,6 +133,7 @@ struct CatalogueWordTests {
       "detected unsupported data schema",
     ],
     .v3_5: [
+      "assertion failed: tx closed",
       "scheme is http or unix while",
       "both meta pages are invalid",
       "detected duplicated free",
