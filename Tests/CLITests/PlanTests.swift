@@ -25,11 +25,15 @@ struct PlanTests {
     let silent = try plan(desk, "m1")
     #expect(!silent.options.flatMap(\.steps).contains { $0.command.contains("--alone") })
     #expect(silent.summary.contains("`assay verify m1 --alone`"), "\(silent.summary)")
-    for paths in ["m1 --alone", "m1 m2 m3"] {
+    for (paths, count) in [("m1 --alone", 1), ("m1 m2 m3", 3)] {
       let commands = try #require(try plan(desk, paths).options.first).steps.map(\.command)
       #expect(commands.contains { $0.contains(/^assay repair m1 .*--alone/) }, "\(commands)")
-      #expect(commands.count { $0.hasPrefix("assay member replace") } == 2)
-      #expect(commands.last?.contains(/^assay member wait --endpoints=[^,]+,[^,]+,[^,]+$/) == true)
+      #expect(commands.count { $0.hasPrefix("assay member replace") } == count - 1)
+      let last = try #require(commands.last)
+      #expect(
+        last.hasPrefix("assay member wait --endpoints=")
+          && last.split(separator: ",").count == count
+      )
       #expect(!commands.contains { $0.contains(/\b(DIR|NEW|NAME|URL|ENDPOINT)\b|\.\.\./) })
     }
   }

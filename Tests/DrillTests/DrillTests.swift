@@ -95,13 +95,11 @@ struct DrillTests {
     let report = try plane.wait(
       "\(Self.verify) --alone > report; ! grep '^D[23] ' report && cat report"
     )
-    // The first block ends with a serving member; the later ones are for the hosts that are lost.
     let option = try #require(
       PrintedPlan.options(in: report).first { $0.heading.contains("go back") },
       "\(report)"
     )
-    let end = try #require(option.shell.firstRange(of: "  mkdir -p "), "\(report)").lowerBound
-    try follow(option.shell[..<end] + "  )", on: plane)
+    try follow(option.shell, on: plane)
     try plane.wait("kubectl create -n default cm after-$$ --request-timeout=5s")
     #expect(try plane.wait(Self.list) == objects)
   }

@@ -291,15 +291,15 @@ struct ChangedMembersTests {
     #expect(try cluster.keys(0) == ["first", "later"])
   }
 
-  @Test func `a member that was added and never started is to be started`() throws {
+  @Test func `a member that was added and never started costs no write`() throws {
     try cluster.control(0, "member", "add", "m2", "--peer-urls", cluster.members[1].peerURL)
     try cluster.run("sleep 1; mkdir m2")
     cluster.kill()
     let summary = try plan("m1", "m2", "commit.db").summary
-    try #require(summary.contains("start it with the flags"), "\(summary)")
-    try startFirstAlone(listing: 1)
-    try start(1, knowing: [0, 1])
-    #expect(try cluster.keys(1) == ["first"])
+    try #require(summary.contains("then add m2 anew: nothing is lost"), "\(summary)")
+    try repair("m1", as: summary)
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first"])
   }
 
   @Test func `a new member that was killed before its first entry is started, and catches up`()

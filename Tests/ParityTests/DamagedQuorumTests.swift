@@ -47,8 +47,7 @@ struct DamagedQuorumTests {
     try tear("m1", "m3")
     try cluster.run("rm m[13]/member/snap/db")
     let plan = try Comparison.of("m1 m2 m3 backup.db", in: cluster.folder).recovery
-    try cluster.carryOut(plan.steps.map { $0.command + " || test $? = 1" })
-    try cluster.start(0, 1, 2)
+    try cluster.carryOut(plan.steps.map(\.command))
     try cluster.waitForLeader(0)
     #expect(try cluster.keys(0) == ["first", "later"], "\(plan.summary)")
   }

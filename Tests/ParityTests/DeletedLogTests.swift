@@ -108,9 +108,7 @@ struct DeletedLogTests {
     server.kill()
     try folder.run(damage)
     let report = try follow("snap restore")
-    let first =
-      damage.hasPrefix("truncate") ? "m: the database" : "the files have 2 different histories"
-    #expect(report.hasPrefix(first), "\(report)")
+    #expect(report.hasPrefix("the files have 2 different histories"), "\(report)")
     #expect(report.ranges(of: "`assay snap restore ").count == 1, "\(report)")
     #expect(try folder.start("NEW").keys() == ["mon", "tue", "wed"])
   }

@@ -63,7 +63,7 @@ struct LaggingMemberTests {
     for name in ["m1", "m2"] { try cutWAL(of: name, at: "acknowledged") }
     let run = try assay("verify", "m1", "m2", "m3")
     #expect(
-      run.output.contains("LOSES perhaps later writes")
+      run.output.contains("LOSES perhaps the last writes")
         && !run.output.contains("; has every entry"),
       "\(run)"
     )
@@ -87,8 +87,9 @@ struct LaggingMemberTests {
     try cluster.run("rm -r m1/member/wal && truncate -s 9000 m1/member/snap/db")
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
     try #require(!plan.summary.contains("--alone"), "\(plan.summary)")
-    try cluster.carryOut(plan.steps.map(\.command))
     try cluster.start(2, 1)
+    try cluster.carryOut(plan.steps.map(\.command))
+    #expect(try cluster.keys(0) == cluster.keys(2))
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
   }
 
@@ -116,7 +117,10 @@ struct LaggingMemberTests {
 
   @Test func `two sound members of three are started as they are, also if one lags`() throws {
     let run = try assay("verify", "m1", "m3")
-    #expect(run.output.contains("no committed entry is missing") && !run.output.contains("--alone"))
+    #expect(
+      run.output.contains("no committed entry is missing")
+        && !run.output.contains(/repair .*--alone/)
+    )
     try cluster.start(0, 2)
     try cluster.waitForLeader(2)
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])

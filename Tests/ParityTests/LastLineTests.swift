@@ -71,9 +71,8 @@ struct LastLineTests {
     for paths in ["m1 m2 m3", "m3 m2 m1"] {
       let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify \(paths)")
       #expect(report.output.contains("history  m2 and m3:"), "\(report)")
-      // The first directory chooses the member list, and that of m1 has one voter.
       #expect(
-        report.output.contains("m2 and m3 are a quorum") || paths.hasPrefix("m1"),
+        report.output.contains("history of m2 and m3; start m2 and m3, then replace m1"),
         "\(report)"
       )
     }

@@ -89,7 +89,7 @@ struct LaterCommitsTests {
   }
 
   @Test func `the entries before a torn tail are kept, if no other member has them`() throws {
-    // With a wiped member, `m1` is the only sound one, and could fill the others.
+    // With a wiped member, `m1` is the only sound one.
     try cluster.run("rm -r m2")
     try cluster.start(1, options: Self.options)
     try cluster.run(
@@ -102,6 +102,10 @@ struct LaterCommitsTests {
       rm -r m3/member/snap && cp -a old3/member/snap m3/member
       """
     )
-    #expect(try keysOfThirdAlone() == Set(Self.later.prefix(10) + ["first"]))
+    let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
+    #expect(try assay("verify m1 m2 m3").output.contains("LOSES writes after entry"))
+    try cluster.carryOut(plan.steps.map(\.command).filter { $0.hasPrefix("assay repair") })
+    try cluster.start(0, 2, options: Self.options)
+    #expect(try cluster.keys(0) == Set(Self.later.prefix(10) + ["first"]))
   }
 }

@@ -53,8 +53,11 @@ struct StrayFilesTests {
     server.kill()
     try folder.run("rm -r m/member/wal && : >m/member/snap/db && echo x >>m/member/snap/db")
     let report = try folder.run("assay verify m early.db late.db other.db")
-    #expect(report.status == 4 && !report.output.contains("--in-place"), "\(report)")
-    #expect(report.output.contains(/name\s+only\s+those/), "\(report)")
+    #expect(report.status == 4 && !report.output.contains("\nPlan "), "\(report)")
+    #expect(
+      ["late.db", "other.db"].allSatisfy { report.output.contains("): restore \($0)") },
+      "\(report)"
+    )
     try #require(try folder.repair("m", "early.db", "other.db", acceptsLoss: true).status == 1)
     #expect(try folder.start("new").keys() == ["early", "other"])
   }

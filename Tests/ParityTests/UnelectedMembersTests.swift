@@ -45,7 +45,9 @@ struct UnelectedMembersTests {
       let report = try folder.run("assay verify \(wiped) m4 m5")
       #expect(report.status == 4 && report.output.contains("\nN5  error"), "\(report)")
       let summary = report.output.split(separator: "\n").last ?? ""
-      #expect(summary.hasPrefix("Before you change anything, verify") && summary.contains("m3"))
+      #expect(
+        summary.hasPrefix("Before you start or change any member, verify") && summary.contains("m3")
+      )
     }
     try cluster.start(2, 3, 4, options: Self.options)
     #expect(try cluster.keys(3) == ["shared", "late"])

@@ -147,15 +147,19 @@ extension Verification {
     var form = form
     form.laterSteps = plan.options.isEmpty ? [] : plan.steps
     let options = plan.lines(form) + (plan.options.isEmpty ? [] : [""])
-    // The only report keeps its last line, unless the plan is about more than its findings.
-    let isOfOne =
-      reports.count == 1 && !(plan.options.isEmpty && plan.summary.isEmpty)
-      && reports[0].findings.contains { !$0.steps.isEmpty && $0.steps == plan.steps }
-    if isOfOne {
-      form.planLines = options + (plan.summary.isEmpty ? [] : [plan.summary])
-      form.hasChoice = plan.options.count > 1
+    // A plan for one path stands before the last line of its report, which has the next command.
+    let owner = reports.firstIndex { report in
+      (reports.count == 1 || plan.summary.isEmpty) && !plan.steps.isEmpty
+        && report.findings.contains { $0.steps == plan.steps }
     }
-    var parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
+    var parts = reports.enumerated().map { place, report in
+      var form = form
+      if place == owner {
+        form.planLines = options + (plan.summary.isEmpty ? [] : [plan.summary])
+        form.hasChoice = plan.options.count > 1
+      }
+      return (reports.count > 1 ? [shown(report.path) + ":"] : []) + layout(report, form)
+    }
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
       // Otherwise the last line would be the verdict on the last path alone.
@@ -164,7 +168,7 @@ extension Verification {
     let all = (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(
       separator: [""])
     let summary = plan.summary.isEmpty ? [] : [form.paint(plan.summary, worstSeverity)]
-    return isOfOne ? Array(all) : Array((all + options + summary).drop(while: \.isEmpty))
+    return owner != nil ? Array(all) : Array((all + options + summary).drop(while: \.isEmpty))
   }
 
   /// Writes the JSON form.

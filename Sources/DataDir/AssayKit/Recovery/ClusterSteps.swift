@@ -91,7 +91,8 @@ struct ClusterSteps {
     let revision = survey.outage.sites.compactMap(\.parts.backend?.revision).max() ?? 0
     let steps =
       voters.flatMap(makeDirectory)
-      + voters.map { seat in
+      // A member that is the source of the others comes last.
+      + voters.ordered { $0.directory != source && $1.directory == source }.map { seat in
         let hasFiles = seat.site != nil || gaps.setAside.contains(seat.directory)
         let command = commands(seat, voters)
           .restore(source, token: "restored-at-\(revision)", above: revision)

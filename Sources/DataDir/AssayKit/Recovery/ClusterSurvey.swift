@@ -18,8 +18,6 @@ struct ClusterSurvey {
   private(set) var seats: [Seat] = []
   /// Directories without a member id, or empty ones, of which no member is known.
   private(set) var unplaced: [String] = []
-  /// Directories with older files of a member that has a newer one.
-  private(set) var leftovers: [MemberSite] = []
   /// The comparison, which knows what each repaired member has; nil for one path or one history.
   private(set) var comparison: MembersReport?
   private let obstacle: RecoveryPlan?
@@ -37,12 +35,25 @@ struct ClusterSurvey {
     isSplit = history == nil && !outage.sides.isEmpty
     obstacle = history == nil ? Preparation(outage).plan : nil
     guard obstacle == nil, !isSplit else { return }
-    findSeats()
+    let seating = Seating(outage, sites, comparison)
+    seats = seating.seats
+    unplaced = seating.unplaced
     var oldLogs = ReplacedLogs()
     for place in seats.indices {
       seats[place].condition = try condition(of: seats[place], &oldLogs)
     }
     for place in seats.indices where isOutdated(seats[place]) { seats[place].condition = .lost }
+    // The planner sees when a database may be that of a removed member, and not of the one that is left.
+    for place in seats.indices where seats[place].isLeftOver {
+      guard let path = seats[place].site?.path, outage.repairs.ownerless.contains(path),
+        seats[place].isLost
+      else { continue }
+      unplaced.append(path)
+      seats[place] = Seat(
+        record: seats[place].record,
+        condition: outage.setting.areOthersLost ? .lost : .unnamed
+      )
+    }
   }
 
   /// What must be done before the files can be judged; nil for nothing.
@@ -56,8 +67,30 @@ struct ClusterSurvey {
   var voters: [Seat] { seats.filter { $0.isVoter && $0.isListed } }
   /// The voters of which nothing is known.
   var unnamed: [Seat] { voters.filter(\.isUnnamed) }
-  /// The directories in which etcd starts.
+  /// Damaged directories with older files of a member that has a newer one.
+  var leftovers: [MemberSite] {
+    let reached =
+      seats.compactMap { $0.site.flatMap(outage.compared)?.member.reachedIndex }.max() ?? 0
+    return sites.filter { site in
+      site.kind == .dataDir && site.report.verdict == .errors && !unplaced.contains(site.path)
+        && !seats.contains { $0.site?.path == site.path }
+        && (site.parts.wal?.metadata != nil
+          || outage.compared(site)?.member.reachedIndex ?? 0 < reached)
+    }
+  }
+
+  /// Whether members must join one whose WAL lacks a write of its database, after a forced start.
+  ///
+  /// They would get only the WAL, and differ from it. A restore gives all of them the database.
+  private var needsRestore: Bool {
+    let going = voters.filter(\.goesOn)
+    return going.count == 1 && voters.count == 1 && seats.contains(where: \.isLost)
+      && going[0].site?.report.findings.contains { $0.problem == .overwrittenByForce } == true
+  }
+
+  /// The directories in which etcd starts, and with which a member may go on.
   var directories: [MemberSite] {
+    if needsRestore { return [] }
     let placed = seats.compactMap(\.site?.path) + unplaced
     return sites.filter { $0.root != nil && placed.contains($0.path) }
   }
@@ -72,75 +105,6 @@ struct ClusterSurvey {
         || !outage.setting.gaps.empty.isEmpty || sites.count < outage.sites.count || !canServe,
       quorum: quorum,
       hasMemberFiles: !directories.isEmpty
-    )
-  }
-
-  // MARK: Members and their directories
-
-  private mutating func findSeats() {
-    let live = LiveDirectories(outage)
-    seats = roster.map { record in
-      var seat = Seat(record: record)
-      seat.site = live.directory(of: record, comparison)
-      return seat
-    }
-    // After a forced start, this history no longer lists the members that went on without it.
-    for site in live.all where !sites.contains(where: { $0.path == site.path }) {
-      guard let owner = site.parts.owner, !seats.contains(where: { $0.record.isSame(as: owner) }),
-        seats.contains(where: { seat in site.parts.members.contains { $0.isSame(as: seat.record) } }
-        )
-      else { continue }
-      seats.append(Seat(record: owner, site: site, isListed: false))
-    }
-    seats = seats.ordered { $0.name < $1.name }
-    let seated = seats.compactMap(\.site?.path)
-    var bare = live.all.filter { $0.parts.wal?.metadata == nil && !seated.contains($0.path) }
-    if let comparison {
-      bare = comparison.newestFirst(bare.filter { outage.compared($0)?.member.isOfCluster == true })
-    }
-    if let known = outage.setting.goal.member,
-      let first = bare.first(where: { $0.path == outage.reports[0].path }),
-      let place = seats.firstIndex(where: { !$0.isNamed && $0.record.isSame(as: known) })
-    {
-      seats[place].site = first
-      bare.removeAll { $0.path == first.path }
-    }
-    unplaced = seats.place(bare.map { ($0.path, $0) } + outage.setting.gaps.empty.map { ($0, nil) })
-    // If each member has a directory, any other is a second copy.
-    if !seats.isEmpty, seats.allSatisfy(\.isNamed) { unplaced = [] }
-    // A removed member, or one that no list shows, is all there is if it was named alone.
-    if outage.sites.count == 1, !seats.contains(where: \.isNamed) {
-      unplaced = live.all.map(\.path) + outage.setting.gaps.empty
-    }
-    let used = seats.compactMap(\.site?.path) + unplaced
-    leftovers = sites.filter {
-      $0.kind == .dataDir && $0.report.verdict == .errors && !used.contains($0.path)
-    }
-    for place in seats.indices { completeClientURLs(of: place) }
-  }
-
-  /// The members by the newest list; without any WAL, by the newest database.
-  private var roster: [MemberRecord] {
-    if let comparison, !comparison.roster.isEmpty { return comparison.roster }
-    let listing = sites.filter { !$0.parts.members.isEmpty }
-    let newest =
-      listing.first { $0.parts.owner != nil }
-      ?? listing.max { $0.parts.backend?.revision ?? 0 < $1.parts.backend?.revision ?? 0 }
-    let published = outage.comparison?.roster ?? []
-    return (newest?.parts.members ?? []).filter(\.isPrintable).map { member in
-      var member = member
-      let known = published.first { $0.id == member.id }
-      if member.name.isEmpty { member.name = known?.name ?? "" }
-      if member.clientURLs.isEmpty { member.clientURLs = known?.clientURLs ?? [] }
-      return member
-    }.ordered { ($0.name, $0.id) < ($1.name, $1.id) }
-  }
-
-  /// Up to 3.5, only the WAL and the snapshots have the client URLs, and these may be lost.
-  private mutating func completeClientURLs(of place: Int) {
-    guard seats[place].record.clientURLs.isEmpty, seats[place].isNamed else { return }
-    seats[place].record.clientURLs = outage.setting.supervision.clientURLs(
-      of: seats[place].directory
     )
   }
 
@@ -172,7 +136,9 @@ struct ClusterSurvey {
       return site.report.verdict == .errors || isUnusable ? .lost : .sound
     }
     let last = offer.prospect.lastIndex
-    if comparison?.provesEnd != true, let torn = site.lossOfTornTail(refilledTo: last),
+    let provesEnd =
+      comparison.map { $0.provesEnd && !$0.members.contains(where: \.hasNewLog) } ?? false
+    if !provesEnd, let torn = site.lossOfTornTail(refilledTo: last),
       offer.grade == .whole
     {
       // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
@@ -202,7 +168,9 @@ struct ClusterSurvey {
   func isComplete(_ seat: Seat) -> Bool {
     guard let comparison, let place = places([seat]).first else { return true }
     // A damaged member may have lost entries that only a backup still shows.
-    let isDamaged = seats.contains { $0.site?.report.verdict == .errors }
+    let isDamaged = seats.contains {
+      $0.site.map { $0.needsRepair || $0.report.verdict == .errors } == true
+    }
     let backup = comparison.laterBackup.flatMap { $0.isProven && isDamaged ? $0.place : nil }
     // Running members are read one after the other, so under load the first always seems to lag.
     let commit = seat.isRunning ? comparison.committedIndexAtRest : comparison.committedIndex
@@ -249,11 +217,13 @@ struct ClusterSurvey {
   }
 
   /// Whether the members that go on and the unnamed ones can elect a leader that has all entries.
-  private var canServe: Bool {
-    guard let comparison, voters.count > 1 else { return true }
+  var canServe: Bool {
+    guard let comparison, voters.count > 1 || voters.allSatisfy({ $0.repair == nil }) else {
+      return true
+    }
     let (electorate, going) = (comparison.electorate, seats.filter(\.goesOn))
     let behind = places(going.filter { $0.isVoter && !isComplete($0) })
-    guard !electorate.canElect(among: behind) else { return false }
+    guard voters.count == 1 || !electorate.canElect(among: behind) else { return false }
     // After a kill, a WAL may have the removal of a member without its commit.
     let withWAL = going.filter(\.isIdentified)
     return !unnamed.isEmpty || withWAL.count < going.count || going.isEmpty
@@ -262,29 +232,17 @@ struct ClusterSurvey {
 
   private var quorum: Situation.Quorum {
     let (going, needed) = (voters.count(where: \.goesOn), voters.count / 2 + 1)
-    let isSafe = canServe && !isBehindOtherFiles
+    let isSafe = canServe && !isBehindOtherFiles && !needsRestore
     if isSafe, going >= needed { return .kept }
     if unnamed.isEmpty { return .lost }
-    let isAllRead = unplaced.isEmpty && outage.setting.gaps.unread.isEmpty
+    // Where one member was wiped, an unnamed one may have been too, and would vote for anybody.
+    let mayTrustUnnamed =
+      unplaced.isEmpty && outage.setting.gaps.unread.isEmpty
+      && comparison?.members.contains(where: \.hasNewLog) != true
     // Nobody is given up on the word of a repaired member and of one that was not seen.
     let trusted =
       voters.contains(where: \.isLost) ? voters.count { $0.goesOn && $0.repair == nil } : going
-    return isSafe && isAllRead && trusted + unnamed.count >= needed
+    return isSafe && mayTrustUnnamed && trusted + unnamed.count >= needed
       ? .keptWithUnnamed : .unknown
-  }
-}
-
-extension MemberRecord {
-  /// Whether two records have a name or their peer URLs in common.
-  func isSame(as other: MemberRecord) -> Bool {
-    id == other.id || !lacksPeerURL && Set(peerURLs ?? []) == Set(other.peerURLs ?? [])
-      || !name.isEmpty && name == other.name
-  }
-
-  /// Whether its name and URLs are safe to print and to paste.
-  fileprivate var isPrintable: Bool {
-    ([name] + clientURLs + (peerURLs ?? [])).allSatisfy {
-      $0.utf8.allSatisfy { (0x20...0x7e).contains($0) }
-    }
   }
 }

@@ -27,7 +27,8 @@ struct PlanNotes {
     guard !plan.summary.isEmpty else { return "" }
     let before = [deleted, subfolders, separateLog, lostCommits ?? laterCommits]
     let after = [
-      learners, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers, copies, digests,
+      learners, gone, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers, copies,
+      digests,
       misplaced,
       fullDisks,
       try setAside(),
@@ -117,6 +118,13 @@ struct PlanNotes {
     let learners = survey.seats.filter { !$0.isVoter && plan.fate(of: $0.directory) == .replaced }
     guard plan.way == .rebuild, !learners.isEmpty else { return nil }
     return "Then add \(learners.titles) anew with `etcdctl member add --learner`."
+  }
+
+  private var gone: String? {
+    let gone = survey.voters.filter { !$0.isNamed }
+    guard plan.way == .rebuild, !gone.isEmpty, gone.count < survey.voters.count else { return nil }
+    return
+      "Add \(gone.titles) anew when you have hosts for them, with `assay member replace`; never start etcd on their old files."
   }
 
   private var unnamed: String? {

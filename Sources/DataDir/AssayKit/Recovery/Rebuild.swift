@@ -34,6 +34,15 @@ struct Rebuild {
       else { continue }
       best = (site, offer)
     }
+    // Only a repair that begins with a damaged database keeps the rows that no entry shows.
+    if best?.offer.grade != .whole,
+      let later = survey.comparison?.laterMembers.filter(\.hasRows).max(by: { $0.index < $1.index }
+      ),
+      case let site = outage.sites[later.place], site.root != nil, site.path != best?.site.path,
+      let offer = try offer(for: site)
+    {
+      best = (site, offer)
+    }
     guard let (site, offer) = best else { return restore.plan() }
     outage.repairs.take(offer)
     var options = try results(of: site, offer).map {
@@ -47,27 +56,39 @@ struct Rebuild {
     }
     let others = joining(site, offer)
     let name = shown(site.path)
-    guard outage.sites.count > 1 || !others.isEmpty else {
+    let isAlone = RepairGoal(aim(of: site)).goesOnAlone
+    guard outage.sites.count > 1 || !others.isEmpty || isAlone else {
       return RecoveryPlan(.rebuild, "", options: options)
     }
     let action =
       others.isEmpty
-      ? "Repair \(name), then start it"
+      ? isAlone ? "Let \(name) go on alone" : "Repair \(name), then start it"
       : "Let \(name) go on alone, then add \(others.titles) anew"
     let end = offer.grade == .whole && givenUp.isEmpty ? "nothing is lost" : "that loses least"
     // The report on a damaged single member has said why it needs a repair.
-    guard !others.isEmpty || site.report.verdict != .errors || RepairGoal(aim(of: site)).goesOnAlone
+    guard !others.isEmpty || !site.needsRepair || isAlone
     else {
       return RecoveryPlan(.rebuild, "\(action): \(end).", options: options)
     }
-    let cause =
-      survey.isBehindOtherFiles
-      ? "other files have later writes than the members" : "no quorum is left"
+
     return RecoveryPlan(
       .rebuild,
       "Start no member yet: \(cause). \(action): \(end). \(preview(of: site, offer))",
       options: options
     )
+  }
+
+  /// Why the members must not simply be started.
+  private var cause: String {
+    let directories = survey.directories
+    if directories.allSatisfy({ outage.compared($0)?.member.isUnused == true }),
+      directories.contains(where: { $0.report.findings.contains { $0.problem == .snapshotAhead } })
+    {
+      return
+        "etcd has begun a new, empty cluster in these directories, so verify again with a backup"
+    }
+    return survey.isBehindOtherFiles
+      ? "other files have later writes than the members" : "no quorum is left"
   }
 
   /// The command that shows what the newest member keeps, as a sentence; nil if there is none.
@@ -113,7 +134,7 @@ struct Rebuild {
   private func aim(of site: MemberSite) -> (inout RepairGoal) -> Void {
     let seat = seat(of: site)
     let isAlone =
-      survey.voters.count > 1 || site.needsOthers || seat?.isVoter == false
+      survey.voters.count > 1 || !survey.canServe || site.needsOthers || seat?.isVoter == false
       || site.parts.removedOwner != nil
       || sources(beside: site).contains { $0.needsOthers && survey.comparison?.laterBackup != nil }
     let lacksID = site.parts.wal?.metadata == nil
@@ -210,9 +231,9 @@ struct Rebuild {
     return found
   }
 
-  /// The members that must join after a repair.
+  /// The members that join after a repair; one whose directory was not named may have no host.
   private func joining(_ site: MemberSite, _ offer: RepairOffer) -> [Seat] {
-    let others = survey.seats.filter { $0.site?.path != site.path && ($0.isNamed || $0.isLost) }
+    let others = survey.seats.filter { $0.site?.path != site.path && $0.isNamed }
     guard seat(of: site) != nil else { return [] }
     // The only voter keeps its learners, unless its repair says that it removes them.
     let dropsAll =
@@ -260,7 +281,8 @@ struct Rebuild {
     )
     let action =
       others.isEmpty
-      ? "repair \(shown(site.path))"
+      ? offer.step.command.allWords.contains("--alone")
+        ? "let \(shown(site.path)) go on alone" : "repair \(shown(site.path))"
       : "let \(shown(site.path)) go on alone, then add \(others.titles) anew"
     let grade = offer.grade == .whole && !givenUp.isEmpty ? .unproven : offer.grade
     return RecoveryOption(

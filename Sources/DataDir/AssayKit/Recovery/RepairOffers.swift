@@ -50,6 +50,8 @@ final class RepairOffers {
   private var fetched: [String: TargetReport] = [:]
   /// Why the first repair of a path was refused.
   private(set) var refusals: [String: String] = [:]
+  /// The paths of which the planner cannot tell the member.
+  private(set) var ownerless: Set<String> = []
   /// What the first repair of a path would do; a digest carries it to other hosts.
   private(set) var prospects: [String: RepairProspect] = [:]
 
@@ -94,6 +96,7 @@ final class RepairOffers {
   ) throws -> RepairOffer? {
     guard setting.plan != nil, let layout = report.parts?.layout else { return nil }
     let plan = report.origin == nil ? try plan(report, with: others, change) : nil
+    if case .refused(.ownerUnknown)? = plan?.verdict { ownerless.insert(report.path) }
     guard var prospect = plan?.prospect ?? report.prospect else { return nil }
     if report.origin != nil, let digest = report.digests.first(where: \.isError) {
       prospect = RepairProspect()

@@ -51,7 +51,7 @@ struct Restore {
     let start =
       survey.directories.isEmpty
       ? "Start no member on an empty directory, and check that its disk is mounted."
-      : "Start no member: none can go on with its own files."
+      : "Start no member yet: no repair can use these files."
     return RecoveryPlan(.restore, "\(start) \(preview)", options: options)
   }
 
@@ -71,11 +71,17 @@ struct Restore {
           + (isFile ? "revision \(revision)" : "the end of \(shown(path(of: site)))")
       )
     )
+    // No proof has compared the source with the files that it replaces.
+    let replaced = survey.seats.compactMap(\.site).filter {
+      givenUp.isEmpty && $0.path != site.path
+    }
+    .map { DataLoss(.mayBeLost, .otherHistory($0.path)) }
     let hasV2 = outage.comparison?.usesV2 == true
     let steps = ClusterSteps(survey).restore(
       path(of: site),
       options: hasV2 && !isFile ? ["--accept-loss"] : [],
-      loses: givenUp + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
+      loses: givenUp + replaced
+        + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
         + (hasV2 ? [DataLoss(.lost, .v2Keys)] : [])
     )
     // A directory has entries beyond its database, so only the restore finds its revision.

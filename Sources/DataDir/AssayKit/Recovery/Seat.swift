@@ -29,6 +29,8 @@ struct Seat {
   var isListed = true
   /// Whether no file and no name shows that the directory is that of this member.
   var isAssumed = false
+  /// Whether it has the directory only because it is the one member without any.
+  var isLeftOver = false
   var condition = Condition.unnamed
 
   var name: String { record.shownName }
@@ -90,6 +92,7 @@ extension [Seat] {
       for (directory, place) in zip(rest, free) {
         give(directory, to: place)
         self[place].isAssumed = free.count > 1
+        self[place].isLeftOver = free.count == 1 && count > 1
       }
     }
     return rest.map(\.path)

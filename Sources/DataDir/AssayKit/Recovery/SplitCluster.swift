@@ -18,7 +18,8 @@ struct SplitCluster {
   func plan() throws -> RecoveryPlan {
     var (options, previews) = ([RecoveryOption](), [String]())
     // Members that were wiped and started again are a cluster too, but rarely the one to keep.
-    for history in histories.ordered(by: { !$0.isEmpty && $1.isEmpty }) {
+    let cost = { (side: Side) in (side.isEmpty ? 1 : 0, losses(of: side).flatMap(\.keys).count) }
+    for history in histories.ordered(by: { cost($0) < cost($1) }) {
       let survey = try ClusterSurvey(outage, keeping: history)
       // One wrong row is no reason to lose all writes after a backup.
       if outage.comparison?.isOneHistory == true, survey.directories.isEmpty, hasMembers {
@@ -29,12 +30,25 @@ struct SplitCluster {
       let own =
         plan.way == .rebuild || plan.way == .restore
         ? plan.options.filter { $0.suitsKubernetes || $0 == plan.options[0] } : plan.options
+      let placed = survey.seats.compactMap(\.site?.path) + history.paths
+      let rivals = outage.sites.filter { $0.root != nil && !placed.contains($0.path) }.map {
+        shown($0.path)
+      }
       options += own.map { option in
         var option = option
+        if !rivals.isEmpty { option.title += "; never start etcd on \(listed(rivals)) again" }
         option.title = "keep the history of \(names); \(option.title)"
         return option
       }
-      if let preview = Rebuild(survey).preview ?? Restore(survey).preview {
+      // Members that agree with each other need not give up their cluster for a backup.
+      let isOnlyCluster = outage.sites.allSatisfy {
+        $0.root == nil || history.paths.contains($0.path)
+      }
+      if isOnlyCluster, survey.voters.count > 1, plan.way == .mend {
+        previews.append(
+          "For \(names), verify without the other backups: `\(outage.verify(history.paths).text)`."
+        )
+      } else if let preview = Rebuild(survey).preview ?? Restore(survey).preview {
         previews.append("For \(names): \(preview)")
       }
     }

@@ -22,6 +22,8 @@ struct Supervision {
   /// Why no command can give the deployment the flags of a member that joins; nil if one can.
   private var refusalOfFlags: String?
 
+  /// Removes the mark for which k3s or RKE2 would discard the member; nil if it has none.
+  private var tombstone: ShellCommand?
   /// Whether a command can take `--force-new-cluster` away.
   private var canEndForce = false
 
@@ -46,6 +48,7 @@ struct Supervision {
     on files: any WritableFileSystem
   ) throws {
     (self.deployment, self.root, self.otherPeerURLs) = (deployment, root, otherPeerURLs)
+    tombstone = root.flatMap { deployment.product?.keeping($0, on: files) }
     if case .kubelet(let live, _, _) = deployment.supervisor {
       let path = live.parentDirectory + "/kube-apiserver.yaml"
       isAPIServerStopped = try !files.exists(path) && files.exists(Supervisor.stoppedPath(of: path))
@@ -101,6 +104,9 @@ struct Supervision {
     steps.insert(RecoveryStep(["mv", stopped, manifest], .startPod(name: name)), at: end)
     return (isAPIServerStopped ? [] : [stop]) + stops + steps
   }
+
+  /// Returns whether the deployment runs a directory.
+  func runs(_ directory: String) -> Bool { deployment(of: directory) != nil }
 
   /// Returns the client URLs of the member in a directory; empty if no deployment shows them.
   func clientURLs(of directory: String) -> [String] { deployment(of: directory)?.clientURLs ?? [] }
@@ -212,6 +218,15 @@ struct Supervision {
       new = [
         own.step(reload?.followed(by: .and, supervisor.start) ?? supervisor.start, on: directory)
       ]
+    }
+    if let tombstone, own != nil {
+      new.insert(
+        RecoveryStep(
+          tombstone,
+          .recoverOriginal(how: "keeps the next start from setting the directory aside")
+        ),
+        at: 0
+      )
     }
     // The file is edited in a step of its own: `set -e` ignores a failure on the left side of `&&`.
     if let own, endsForce {

@@ -66,7 +66,7 @@ extension Catalogue {
         Advice(
           "If it is the only server, let k3s or RKE2 make it a new cluster of one with its own "
             + "data.",
-          ["k3s server --cluster-reset"],
+          ["k3s server --cluster-reset --server=''"],
           loses: "the other members, which must join anew"
         ),
       ],

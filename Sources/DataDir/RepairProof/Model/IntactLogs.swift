@@ -28,6 +28,7 @@ struct IntactLogs {
     }
     let newest = members.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
     configurations = newest.first?.configurations ?? []
+    let dropsVoters = isAlone && configurations.contains { $0.voterIDs.count > 1 }
     sources = members.filter { member in
       guard let log = member.log else {
         return !member.isDirectory && member.database?.index != nil
@@ -36,8 +37,10 @@ struct IntactLogs {
         $0.path == member.path || $0.memberID != nil && $0.memberID == member.memberID
       }
       // etcd itself drops the records behind a torn write, and a quorum has them if they count.
-      // If the disk of another member has lost writes of its database, the tear may hide more.
-      return log.hasEnd && (member.isOwn || !log.isTorn || member.database?.isWhole == true)
+      // If its disk has lost writes of the database, the tear may hide more: such a WAL vouches for
+      // no other voter.
+      let vouches = !member.isOwn || dropsVoters
+      return log.hasEnd && (!vouches || !log.isTorn || member.database?.isWhole == true)
         && !(log.goesOnBehindTear && isAlone)
         && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
         && pool.lastAppliedEntry(of: member) <= log.lastIndex
@@ -125,12 +128,12 @@ extension Pool {
   /// A damaged database may have no index, or an old one, and yet rows that its WAL cannot have made.
   /// Without a restore, each revision after the first takes an entry.
   fileprivate func lastAppliedEntry(of source: SourceFacts) -> UInt64 {
-    guard let database = source.database, !database.isWhole,
-      let row = (database.rows.suffix(1) + database.laterRows.suffix(1)).filter(history.rows.has)
-        .max(by: { $0.sum.main < $1.sum.main })
-    else { return 0 }
-    return history.entry(making: row.sum.main) ?? overlap.maker(of: row.sum.main)?.index
-      ?? (mayBeRestored ? 0 : UInt64(clamping: row.sum.main - 1))
+    guard let database = source.database, !database.isWhole || !database.laterRows.isEmpty else {
+      return 0
+    }
+    let revision = min(database.lastRevision, history.revision)
+    return history.entry(making: revision) ?? overlap.maker(of: revision)?.index
+      ?? (mayBeRestored ? 0 : UInt64(clamping: revision - 1))
   }
 
   /// Whether the cluster was restored, so that free pages may be those of the backup.
