@@ -37,6 +37,15 @@ struct ClusterAdviceTests {
 
     let targets: [Target]
     let comparison: Comparison?
+
+    /// Whether no member must change; a torn tail is only a warning, and the plan cuts it off.
+    var keepsAll: Bool {
+      guard let plan = comparison?.recovery, !plan.summary.contains("--alone") else { return false }
+      let torn = targets.filter { $0.verdict == "warnings" }.map(\.path)
+      return plan.fates.allSatisfy {
+        $0.fate == "kept" || $0.fate == "repaired" && torn.contains($0.path)
+      }
+    }
   }
 
   private enum Kind {
@@ -103,13 +112,8 @@ struct ClusterAdviceTests {
     }
     let seesLoss = verified.output.contains("which none of these WALs has")
     try choices.hold(!seesLoss || outage.complete == nil, "a loss, although a member has all")
-    // A torn tail is only a warning, and the plan cuts it off because some releases do not.
-    let torn = report.targets.filter { $0.verdict == "warnings" }.map(\.path)
-    let isKept =
-      plan.fates.allSatisfy { $0.fate == "kept" || $0.fate == "repaired" && torn.contains($0.path) }
-      && !plan.summary.contains("--alone")
     try choices.hold(
-      isKept || outage.complete == nil || verified.status != 0,
+      report.keepsAll || outage.complete == nil || verified.status != 0,
       "status 0, although a member must change"
     )
     // If the plan offers several `--alone` commands, choose the member that has all writes.

@@ -37,7 +37,9 @@ struct ReplacementTests {
       .replacing("ENDPOINT ", with: cluster.clientURL(1) + " ")
     let state = "find m3 m3.env calls -type f | sort | xargs cksum"
     let files = try cluster.run(state)
-    let plan = try cluster.attempt(steps.replacing(/\ --yes$/, with: " --timeout 60"))
+    let plan = try cluster.attempt(
+      "set -e\n" + steps.replacing(" --yes\n", with: " --timeout 60\n")
+    )
     #expect(plan.status == 4 && plan.output.contains("systemctl stop m3"), "\(plan)")
     #expect(try cluster.run(state) == files && cluster.members() == before)
     let said = try cluster.run(steps)
@@ -198,10 +200,10 @@ struct ReplacementTests {
     let cluster = try ServedCluster()
     let before = try cluster.members()
     try cluster.run("sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; rm -r m3/*")
-    let report = try cluster.attempt("assay verify m1 m2").output
-    let command = try #require(report.firstMatch(of: /`(assay member replace .*)`/), "\(report)")
+    let report = try cluster.attempt("assay verify m1 m2 m3").output
+    let command = try #require(report.firstMatch(of: /\n  (assay member replace .*)/), "\(report)")
     try cluster.run("systemctl start m1; systemctl start m2")
-    let said = try cluster.run(command.output.1.replacing("DIR", with: "m3") + " --timeout 60")
+    let said = try cluster.run(command.output.1 + " --timeout 60")
     let flags = said.split(separator: "\n").filter { $0.hasPrefix("ETCD_") }
     try cluster.run(
       flags.map { "echo \($0) >> m3.env; " }.joined()

@@ -127,7 +127,7 @@ struct AfterRestoreTests {
     try abandon()
     try removeWAL()
     let advice = try #require(try desk.verify("m", "old").output.split(separator: "\n").last)
-    #expect(advice.contains("Never start the other directory") && !advice.contains("if stopped"))
+    #expect(advice.contains("Never start ") && !advice.contains(#/[sS]tart \S+ and /#), "\(advice)")
   }
 
   @Test func `a copied backup and a WAL of another history make no consistent state`() throws {

@@ -4,7 +4,7 @@ import ToolDriver
 /// Tests in which some files have an outdated member list.
 extension ChangedMembersTests {
   /// Returns the output of `assay` in the cluster's folder as one line, without comment marks.
-  private func words(of arguments: String) throws -> String {
+  func words(of arguments: String) throws -> String {
     try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(arguments)").output
       .split(whereSeparator: \.isWhitespace).filter { $0 != "#" }.joined(separator: " ")
   }
@@ -91,7 +91,9 @@ extension ChangedMembersTests {
       "rm -r \(lost) && printf 'ETCD_%s\\n' \(settings.joined(separator: " ")) >m2.env"
     )
     let text = try words(of: "verify --deployment m2.env 2>&1")
-    let printed = text.firstMatch(of: /assay member replace \S+ --deployment \S+ --no-start/)
+    let printed = text.firstMatch(
+      of: /assay member replace [^#`]*?--deployment [^ `]+(?: --no-start)?/
+    )
     let command = String(try #require(printed, "\(text)").0)
     try cluster.carryOut([command + " --yes", "rmdir m2/member/snap/db"])
     try start(1, knowing: [0, 1, 2])

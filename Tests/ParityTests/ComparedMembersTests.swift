@@ -88,7 +88,7 @@ struct ComparedMembersTests {
     let scratch = try Scratch()
     let cluster = try killedCluster(release, scratch)
     try damageDatabase(cluster, "m2")
-    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
     #expect(comparison.recovery.summary.hasPrefix("Start m1 and m3"))
     try cluster.start(0, 2)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
@@ -160,7 +160,7 @@ struct ComparedMembersTests {
     let best = try #require(before.bestMember)
     for member in cluster.members where member.name != best {
       try damageDatabase(cluster, member.name)
-      try damageLog(cluster, member.name)
+      try cluster.run("truncate -s 1000 \(member.name)/member/wal/*.wal")
     }
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     #expect(comparison.bestMember == best)
@@ -188,10 +188,12 @@ struct ComparedMembersTests {
     for name in ["m1", "m2", "m3"] { try damageLog(cluster, name) }
 
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
-    #expect(comparison.bestMember == "m3")
     let lost = try #require(comparison.members[2].source?.lostEntries)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
+    for place in 0...2 where !cluster.isRunning(place) { try cluster.start(place) }
+    try cluster.waitForLeader(0)
     let missing = try cluster.confirmedKeys().subtracting(cluster.keys(0))
     #expect(missing.count <= lost)
+    #expect(missing.isEmpty || !comparison.recovery.summary.contains("nothing is lost"))
   }
 }

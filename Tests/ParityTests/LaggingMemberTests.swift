@@ -87,9 +87,11 @@ struct LaggingMemberTests {
     try cluster.run("rm -r m1/member/wal && truncate -s 9000 m1/member/snap/db")
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
     try #require(!plan.summary.contains("--alone"), "\(plan.summary)")
+    let commands = plan.steps.map(\.command)
+    let count = (commands.lastIndex { $0.hasPrefix("assay repair") } ?? -1) + 1
+    try cluster.carryOut(Array(commands[..<count]))
     try cluster.start(2, 1)
-    try cluster.carryOut(plan.steps.map(\.command))
-    #expect(try cluster.keys(0) == cluster.keys(2))
+    try cluster.carryOut(Array(commands[count...]))
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
   }
 

@@ -83,7 +83,11 @@ struct LoneMemberSourcesTests {
     try folder.run("cp lagging d/member/snap/db && rm -r d/member/wal d/member/snap/*.snap")
     for _ in 0..<2 { try write("none", count: 0) }
     let repair = try folder.repair("d", acceptsLoss: true)
-    #expect(repair.output.contains("LOSES perhaps later writes"), "\(repair)")
+    // Which of the two it is depends on how far the new WAL has come.
+    #expect(
+      repair.output.contains(/LOSES perhaps (later writes|any key, or any change)/),
+      "\(repair)"
+    )
     #expect(try !folder.start("new").keys().contains("lost0"))
   }
 }

@@ -115,7 +115,7 @@ final class PeerCluster {
       if let place = members.firstIndex(where: {
         command == "assay member wait \($0.name) --running"
       }),
-        members[place].process?.isRunning != true
+        !isRunning(place)
       {
         try start(place)
         try waitForLeader(place)
@@ -165,6 +165,9 @@ final class PeerCluster {
       process.waitUntilExit()
     }
   }
+
+  /// Whether the server of a member runs.
+  func isRunning(_ place: Int) -> Bool { members[place].process?.isRunning == true }
 
   /// Runs `etcdctl` against a member and returns what it prints.
   @discardableResult

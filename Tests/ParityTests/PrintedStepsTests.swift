@@ -127,7 +127,7 @@ struct PrintedStepsTests {
     Thread.sleep(forTimeInterval: 2)
     cluster.kill(1)
     let steps = try Operation.steps(for: cluster.folder + "/m2")
-    #expect(steps.contains { $0.purpose.contains("join its cluster again") })
+    #expect(steps.contains { $0.purpose.contains("is to join again") })
     try cluster.carryOut(steps.map(\.command))
     #expect(try cluster.keys(1).count == 20)
     #expect(try cluster.control(1, "member", "list").split(separator: "\n").count == 3)

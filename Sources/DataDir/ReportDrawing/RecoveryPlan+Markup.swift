@@ -6,7 +6,7 @@ extension RecoveryPlan {
     var html: Markup = summary.isEmpty ? "" : "<p>\(Markup(withCode: summary))</p>"
     for (heading, remarks, blocks) in sections(ReportForm()) {
       html.add("<h4>\(heading)</h4>")
-      for remark in remarks { html.add("<p><strong>\(remark)</strong></p>") }
+      for remark in remarks { html.add("<p>\(remark)</p>") }
       for (lead, lines) in blocks {
         if let lead { html.add("<p class='note'>\(lead)</p>") }
         html.add("<pre>")

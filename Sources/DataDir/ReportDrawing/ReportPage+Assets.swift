@@ -20,6 +20,7 @@ extension ReportPage {
     h3 { margin: 26px 0 8px; font-size: 15px; }
     header h3 { margin: 16px 0 4px; }
     h4, p { margin: 4px 0; }
+    header h4 { margin-top: 18px; }
     a { color: var(--notice); }
     h1, strong { color: var(--tone); }
     mark { margin: 0 -4px; padding: 1px 4px; background: var(--mark); color: inherit; }

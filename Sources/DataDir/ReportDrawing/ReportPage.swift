@@ -128,6 +128,7 @@ package struct ReportPage {
     html.add("<h3>Next step</h3>")
     if let plan, !plan.summary.isEmpty || !plan.options.isEmpty {
       html.add(plan.markup)
+      if plan.options.isEmpty { html.add(Self.markup(firstSteps)) }
     } else if !firstSteps.isEmpty {
       html.add(Self.markup(firstSteps))
     } else if let worst, worst.severity > .notice {

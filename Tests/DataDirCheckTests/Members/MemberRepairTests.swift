@@ -120,12 +120,11 @@ struct MemberRepairTests {
     for place in 0...1 { directories[place].image.purge(before: 9) }
     directories[2].image.rollBack(to: last)
     let report = try compared(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"])
-    let lost = "entries \(last + 1) to 12"
     let plan = try #require(report.plan)
     #expect(plan.summary.contains("Let m3 go on alone") && plan.options[0].grade != .whole)
     let asides = plan.steps.filter(\.purpose.setsAside)
     #expect(Set(asides.compactMap(\.directory)) == ["m1", "m2"])
-    #expect(asides.first?.lossText?.contains("\(lost) of the WAL") == true, "\(asides)")
+    #expect(asides.first?.losses.flatMap(\.keys).contains(Array("key-5".utf8)) == true, "\(asides)")
     #expect(report.fates == [.replaced, .replaced, .repaired])
   }
 }

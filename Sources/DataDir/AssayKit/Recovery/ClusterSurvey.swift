@@ -97,7 +97,11 @@ struct ClusterSurvey {
 
   /// The facts that choose the plan.
   var situation: Situation {
-    let isDamaged = directories.contains { unplaced.contains($0.path) && $0.needsRepair }
+    // A member that its cluster has removed has the steps that add it again.
+    let isDamaged = directories.contains { site in
+      unplaced.contains(site.path) && site.needsRepair
+        && !site.report.findings.flatMap(\.steps).contains(where: \.purpose.replacesMember)
+    }
     return Situation(
       isBlocked: preparation != nil,
       isSplit: isSplit,
@@ -242,7 +246,11 @@ struct ClusterSurvey {
     // Nobody is given up on the word of a repaired member and of one that was not seen.
     let trusted =
       voters.contains(where: \.isLost) ? voters.count { $0.goesOn && $0.repair == nil } : going
-    return isSafe && mayTrustUnnamed && trusted + unnamed.count >= needed
+    // Nor while only its files show entries that an unnamed member may still have.
+    let hasAll =
+      going == 0 || !voters.contains { $0.isLost && $0.site != nil }
+      || voters.contains { $0.goesOn && isComplete($0) }
+    return isSafe && mayTrustUnnamed && hasAll && trusted + unnamed.count >= needed
       ? .keptWithUnnamed : .unknown
   }
 }

@@ -27,7 +27,8 @@ struct PlanNotes {
     guard !plan.summary.isEmpty else { return "" }
     let before = [deleted, subfolders, separateLog, lostCommits ?? laterCommits]
     let after = [
-      learners, gone, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers, copies,
+      learners, gone, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers,
+      secondDirectories, copies,
       digests,
       misplaced,
       fullDisks,
@@ -93,7 +94,7 @@ struct PlanNotes {
 
   // MARK: Members that were not named
 
-  /// A quorum had stored these entries. A new leader that lacks them would overwrite the last copy.
+  /// A new leader that lacks committed entries would overwrite their last copy.
   private var lostCommits: String? {
     guard startsMembers, survey.comparison?.hasLostCommits == true, !survey.unnamed.isEmpty else {
       return nil
@@ -142,7 +143,7 @@ struct PlanNotes {
       }
       let lags = survey.seats.contains { $0.goesOn && !survey.isComplete($0) }
       return (lags ? "Do not start \(unnamed.titles) before they serve. " : "")
-        + "Nothing is known of \(unnamed.titles). If \(they) lost for good, \(alone)"
+        + "Nothing is known of \(unnamed.titles). To replace a member with a new disk, name its empty directory too."
     }
     return
       "There is no quorum without \(unnamed.titles), which may have later writes: verify all members "
@@ -211,6 +212,16 @@ struct PlanNotes {
   private var leftovers: String? {
     let old = survey.leftovers.filter { outage.compared($0)?.member.standing != .removed }
     return names(old).map { "Never start etcd on \($0): it has older files of a member." }
+  }
+
+  private var secondDirectories: String? {
+    let known =
+      survey.seats.compactMap(\.site?.path) + survey.unplaced + survey.leftovers.map(\.path)
+    let bare = survey.sites.filter {
+      $0.root != nil && $0.parts.wal?.metadata == nil && !known.contains($0.path)
+    }
+    guard plan.way == .mend || plan.way == .rebuild else { return nil }
+    return names(bare).map { "Never start the other directory of that member again: \($0)." }
   }
 
   private var copies: String? {

@@ -134,7 +134,8 @@ struct Rebuild {
   private func aim(of site: MemberSite) -> (inout RepairGoal) -> Void {
     let seat = seat(of: site)
     let isAlone =
-      survey.voters.count > 1 || !survey.canServe || site.needsOthers || seat?.isVoter == false
+      survey.seats.count(where: \.isVoter) > 1 || !survey.canServe || site.needsOthers
+      || seat?.isVoter == false
       || site.parts.removedOwner != nil
       || sources(beside: site).contains { $0.needsOthers && survey.comparison?.laterBackup != nil }
     let lacksID = site.parts.wal?.metadata == nil

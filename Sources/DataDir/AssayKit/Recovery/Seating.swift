@@ -53,7 +53,8 @@ struct Seating {
         of: seats[place].directory
       )
     }
-    seats = seats.ordered { $0.title < $1.title }
+    let folder = { (seat: Seat) in seat.title.split(separator: "/").last ?? "" }
+    seats = seats.ordered { folder($0) < folder($1) }
   }
 
   /// Returns the members by the newest list; without any WAL, by the newest database.

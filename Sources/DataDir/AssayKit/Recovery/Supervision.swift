@@ -171,8 +171,8 @@ struct Supervision {
     guard var last = steps.lastIndex(where: { $0.directory == directory }) else { return }
     let own = deployment(of: directory)
     if steps[last].purpose.restartsByHand { return restart(at: last, by: own, in: &steps) }
-    // With a supervisor, `member replace` has started it.
-    guard !steps[last].purpose.replacesMember || own?.supervisor == nil else { return }
+    let leavesStart = steps[last].command.allWords.contains("--no-start")
+    guard !steps[last].purpose.replacesMember || leavesStart else { return }
     var reload: ShellCommand?
     if let cluster = steps[last].flags["initial-cluster"] {
       guard let own else { return }
