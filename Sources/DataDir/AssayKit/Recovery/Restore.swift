@@ -121,6 +121,11 @@ struct Restore {
   var preview: String? {
     let sources = sources
     guard let newest = sources.first?.parts.backend?.revision else { return nil }
+    if sources.count == 1, sources[0].kind == .dataDir, survey.seats.count == 1,
+      let step = option(sources[0]).steps.first(where: \.purpose.setsAside)
+    {
+      return "Once etcd is stopped, `\(step.command.text)` puts that history where etcd starts."
+    }
     let commands = sources.map {
       "`\(ShellCommand.restore(path(of: $0), to: "NEW", above: newest).text)`"
     }
