@@ -1,4 +1,5 @@
 internal import AssayKit
+internal import ByteCoding
 internal import ClusterState
 internal import DataDirReading
 internal import DataDirWriting
@@ -111,6 +112,12 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
     let replacement = try Replacement(files, deployment, request, on: ThisHost(connection, output))
     guard try replacement.showPlan() else { return .clean }
     guard arguments.has(yes) else {
+      if let untried = deployment?.untriedSteps(in: root) {
+        output.line(
+          "this has not been tried under \(untried.supervisor); first copy the stopped member:"
+        )
+        for command in untried.copyCommands { output.line("  " + command.text) }
+      }
       output.line("nothing was changed; to carry it out, add --yes")
       return .errorsFound
     }
