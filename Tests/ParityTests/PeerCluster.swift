@@ -111,7 +111,7 @@ final class PeerCluster {
   /// Runs printed commands in order; a server's stays until the end.
   func carryOut(_ commands: [String]) throws {
     for command in commands {
-      // This step waits for the operator to start a member.
+      // `member wait --running` expects the operator to start etcd, so the test starts it.
       if let place = members.firstIndex(where: {
         command == "assay member wait \($0.name) --running"
       }),

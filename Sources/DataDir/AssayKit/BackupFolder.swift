@@ -65,7 +65,7 @@ struct BackupFolder {
     }
   }
 
-  /// Returns the position of the newest backup, or of what a later job has left in its place.
+  /// Returns the index of the newest backup, or of a newer file that a failed backup job left.
   private func placeOfNewest() throws(FileError) -> Int {
     let known = files.firstIndex { isBackup($0.path) }
     let model = known.map { files[$0] }

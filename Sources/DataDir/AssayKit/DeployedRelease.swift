@@ -6,7 +6,7 @@ internal import Deployments
 internal import Findings
 
 extension DeployedPaths {
-  /// Gives the report on the member of the deployment the forecast for the release that will start.
+  /// Predicts the start with the etcd version of the deployment, and adds that to the report.
   ///
   /// No repair helps against another release, so this comes after the steps have been chosen.
   func forecastStart(in result: inout Verification) {

@@ -52,7 +52,7 @@ package struct Host: Equatable, Sendable {
     )
   }
 
-  /// The same machine, on which each program runs only once.
+  /// A copy of this host that caches the output of each command.
   var askedOnce: Host {
     var host = self
     host.programs = programs.map { RememberedPrograms($0) }
@@ -66,7 +66,7 @@ package struct Host: Equatable, Sendable {
 
 /// The programs of this machine.
 private struct LocalPrograms: HostPrograms {
-  /// An engine that hangs must not keep the operator from the files.
+  /// Timeout for systemctl and docker, so that a hung daemon does not block `verify`.
   private static let silenceSeconds = 60.0
   private static let byteCountMax = 64 << 20
 

@@ -42,7 +42,7 @@ final class MemberService {
     host.tell("etcd is stopped")
   }
 
-  /// Has the supervisor start etcd; returns whether there was a command to run.
+  /// Starts etcd through its supervisor; returns false if no start command was run.
   func start() throws -> Bool {
     guard let startCommand, !isLiveManifest else { return false }
     try run(startCommand)

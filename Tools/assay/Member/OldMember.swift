@@ -10,7 +10,7 @@ struct OldMember {
   let directory: MemberDirectory
   /// What `verify` has found; nil if there are no files.
   let report: TargetReport?
-  /// Whether a server had them open, so that they may have changed while they were read.
+  /// Whether etcd was running, so that the files may have changed during the read.
   let isRunning: Bool
 
   /// Reads what can be read of a directory.

@@ -26,7 +26,7 @@ struct MemberBackup {
   /// Takes the report.
   let output: Output
 
-  /// Writes the keys of one moment, without their history.
+  /// Writes a backup of the keys at one revision, without their older versions.
   func writeKeys() throws -> ExitStatus {
     let keys = try output.state(of: path, walDirectory: walDirectory, arguments)
     try output.describeV2Keys(

@@ -43,7 +43,7 @@ struct ClusterSurvey {
       seats[place].condition = try condition(of: seats[place], &oldLogs)
     }
     for place in seats.indices where isOutdated(seats[place]) { seats[place].condition = .lost }
-    // The planner sees when a database may be that of a removed member, and not of the one that is left.
+    // Undo an assignment by elimination if the database may belong to a removed member.
     for place in seats.indices where seats[place].isLeftOver {
       guard let path = seats[place].site?.path, outage.repairs.ownerless.contains(path),
         seats[place].isLost
@@ -58,7 +58,7 @@ struct ClusterSurvey {
 
   /// What must be done before the files can be judged; nil for nothing.
   ///
-  /// A member beside a quorum can be replaced without a planner.
+  /// If the other members have a quorum, a replacement needs no repair plan.
   var preparation: RecoveryPlan? {
     let needsPlanner = !isSplit && (outage.sites.count == 1 || quorum != .kept)
     return obstacle ?? (needsPlanner ? Preparation(outage).missingReplay : nil)
@@ -130,7 +130,7 @@ struct ClusterSurvey {
       $0.path != site.path && $0.report.givesRows
         && (comparison == nil || outage.compared($0)?.member.isOfCluster == true)
     }
-    // One of several that would lose something is replaced, and needs no second result.
+    // Only a single voter needs the `--consistent` plan: other members can be replaced.
     let isOnlyVoter = voters.count == 1
     let found = try outage.repairs.offer(site.report, with: others.map(\.report), oldLogs: oldLogs)
     {
@@ -220,7 +220,7 @@ struct ClusterSurvey {
         }
   }
 
-  /// Whether the members that go on and the unnamed ones can elect a leader that has all entries.
+  /// Whether the usable members can elect a leader, and only one with all committed entries.
   var canServe: Bool {
     guard let comparison, voters.count > 1 || voters.allSatisfy({ $0.repair == nil }) else {
       return true
@@ -243,10 +243,10 @@ struct ClusterSurvey {
     let mayTrustUnnamed =
       unplaced.isEmpty && outage.setting.gaps.unread.isEmpty
       && comparison?.members.contains(where: \.hasNewLog) != true
-    // Nobody is given up on the word of a repaired member and of one that was not seen.
+    // Replace a member only if undamaged and unnamed voters are a quorum without repaired ones.
     let trusted =
       voters.contains(where: \.isLost) ? voters.count { $0.goesOn && $0.repair == nil } : going
-    // Nor while only its files show entries that an unnamed member may still have.
+    // Do not replace a member whose files have committed entries that no usable member has.
     let hasAll =
       going == 0 || !voters.contains { $0.isLost && $0.site != nil }
       || voters.contains { $0.goesOn && isComplete($0) }

@@ -44,7 +44,7 @@ extension TargetReport {
     if let comparison { site.learn(from: comparison) }
     // Beside a member, the alarm of a backup says nothing about the running cluster.
     let isPast = kind != .dataDir && all.contains { $0.kind == .dataDir }
-    // The steps that end an alarm need a quorum.
+    // `etcdctl alarm disarm` and the compaction before it need a quorum.
     let skipsAlarm = isPast || site.lacksQuorum(emptyCount: setting.gaps.empty.count)
     var report = self
     report.revise { finding in

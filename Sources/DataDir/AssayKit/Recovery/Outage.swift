@@ -99,7 +99,7 @@ struct Outage {
       )
     }
     var plan = generic
-    // The steps that prepare are those of findings, and fitted already.
+    // A `prepare` plan already has its stop and start commands and its hosts.
     for place in plan.options.indices where plan.way != .prepare {
       let steps = generic.options[place].steps
       plan.options[place].steps = fitted(steps).map { step in

@@ -42,7 +42,7 @@ struct PlanNotes {
     return paths.isEmpty ? nil : listed(paths)
   }
 
-  /// No step sees the lock on a deleted file.
+  /// Asks to stop etcd, because `member wait` cannot see the lock on a deleted database.
   private var deleted: String? {
     outage.setting.gaps.deleted.first.map {
       "First stop the etcd that still runs on \(shown($0.directory))."

@@ -105,7 +105,7 @@ struct PlanWriter {
     return RecoveryPlan(.keep, summary, options: start.isEmpty ? [] : [option])
   }
 
-  /// What the members that go on have, by their comparison.
+  /// The committed entries that the usable members lack, as a sentence and as losses.
   private var reach: (text: String, losses: [DataLoss]) {
     let all = "no committed entry is missing"
     guard let comparison = survey.comparison else { return (all, []) }
@@ -183,7 +183,7 @@ struct PlanWriter {
     )
   }
 
-  /// What a member has that the others lack.
+  /// Returns the data that is lost if this member is replaced.
   private func losses(of seat: Seat) -> [DataLoss] {
     guard let site = seat.site, survey.sites.contains(where: { $0.path == site.path }) else {
       return []

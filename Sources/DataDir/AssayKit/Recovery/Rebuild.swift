@@ -130,7 +130,7 @@ struct Rebuild {
     survey.seats.first { $0.site?.path == site.path }
   }
 
-  /// Returns the change that makes a goal that of this directory.
+  /// Returns a function that sets `--alone`, `--index` and `--peer-urls` for this directory.
   private func aim(of site: MemberSite) -> (inout RepairGoal) -> Void {
     let seat = seat(of: site)
     let isAlone =
@@ -260,7 +260,7 @@ struct Rebuild {
     repair.losses += givenUp.filter { loss in
       !repair.losses.contains { Set(loss.keys).isSubset(of: $0.keys) }
     }
-    // The proof lets the first path choose the history, and sets others aside in silence.
+    // The proof ignores sources of a forked history, so list them as a possible loss here.
     let forked = others.compactMap(\.site?.path).filter {
       outage.setting.histories?.conflict(site.path, $0) == true
     }

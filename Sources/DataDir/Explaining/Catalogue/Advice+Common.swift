@@ -65,7 +65,7 @@ extension Advice {
     loses: "the history before REVISION, but no current key"
   )
 
-  /// For a database that is too large for etcd to start.
+  /// Advice to shrink a database offline, if etcd cannot start because of its size.
   static let shrinkStopped = Advice(
     "If the database has many free pages, write a smaller copy of the stopped member, and start etcd "
       + "with that. NEW needs a disk with room.",
