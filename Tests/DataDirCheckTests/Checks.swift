@@ -34,7 +34,9 @@ func recovered(
       ? try ReplayAudit(disk).verify(path).report : try Verifier(disk, runner: runner).verify(path)
   }
   let comparison = try MemberComparer(disk).compare(
-    reports.compactMap { try Witnesses($0, on: disk, runner: runner, progress: SilentProgress()) }
+    reports.compactMap {
+      try SourceReader($0, on: disk, runner: runner, progress: SilentProgress())
+    }
   )
   let setting = plans ? Recovery.Setting(RepairPlanner(disk, runner: runner)) : Recovery.Setting()
   return try Recovery(of: reports, comparison: comparison, setting)

@@ -26,30 +26,30 @@ struct DatabaseSalvageTests {
     var findings: [Finding]
   }
 
-  private func join(_ files: InMemoryFileSystem) throws -> (JoinedDatabase, Lineage) {
+  private func join(_ files: InMemoryFileSystem) throws -> (JoinedDatabase, RelatedSources) {
     let source = try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path)
-    guard let own = try Witnesses(source, on: files, progress: SilentProgress()) else {
+    guard let own = try SourceReader(source, on: files, progress: SilentProgress()) else {
       throw RepairRefusal.indexUnreadable
     }
-    let lineage = try Lineage(own, [])
-    return (try JoinedDatabase(own, in: lineage, on: files), lineage)
+    let related = try RelatedSources(own, [])
+    return (try JoinedDatabase(own, in: related, on: files), related)
   }
 
   private func salvage(_ bytes: [UInt8]) throws -> Result {
     let files = InMemoryFileSystem([SalvageWorld.path: bytes])
-    let (salvage, lineage) = try join(files)
+    let (salvage, related) = try join(files)
     try salvage.write(to: "/new", on: files).sync()
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
     return Result(
       report: salvage,
-      losses: try losses(of: salvage, from: lineage.own),
+      losses: try losses(of: salvage, from: related.own),
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
     )
   }
 
   /// Returns the objections of the proof to a join, without their keys.
-  private func losses(of salvage: JoinedDatabase, from own: Witnesses) throws -> [DataLoss] {
+  private func losses(of salvage: JoinedDatabase, from own: SourceReader) throws -> [DataLoss] {
     var facts = try SourceFacts(own)
     (facts.isOwn, facts.isDiscarded) = (true, true)
     let index = salvage.consistentIndex

@@ -46,7 +46,7 @@ struct PeerURLTests {
     }
     #expect(refusal.reason.contains("nobody"))
     for member in MemberImage.members {
-      #expect(refusal.advice(for: plan).contains(member.name))
+      #expect(RefusalAdvice(plan).text(for: refusal).contains(member.name))
     }
   }
 

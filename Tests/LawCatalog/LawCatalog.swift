@@ -33,7 +33,7 @@ package enum LawCatalog {
     suite(
       "histories of sound files",
       "kinship",
-      ["kinds": HistoryLaws.kinship(), "order": HistoryLaws.symmetry()]
+      ["kinds": HistoryLaws.relation(), "order": HistoryLaws.symmetry()]
     ),
     LawSuite(
       "cluster under faults",

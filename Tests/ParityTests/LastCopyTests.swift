@@ -66,6 +66,8 @@ struct LastCopyTests {
     let first = try folder.start("m")
     let value = String(repeating: "x", count: 100_000)
     for number in 0..<12 { try first.control("put", "/large/\(number)", value) }
+    // Up to 3.5.5, a defragmentation commits rows without their index, and a start applies them again.
+    try first.control("snapshot", "save", folder.path("commit.db"))
     try first.control("defrag")
     first.kill()
     let server = try folder.start("m", options: ["--quota-backend-bytes", "1048576"])

@@ -7,21 +7,21 @@ package import PropertyTesting
 /// How sound directories and backups are related, held to the lives that have made them.
 package enum HistoryLaws {
   /// Returns the law that the files of one history are never told apart, and twins never joined.
-  package static func kinship(cases: Int = 10) -> Law {
+  package static func relation(cases: Int = 10) -> Law {
     Traffic.plain.law(
       "one history is never called forked, and a twin never the same",
       cases: cases,
       reaching: ["the same", "a conflict"]
     ) { choices in
       let (member, others) = try read(choices)
-      for (source, witnesses) in others {
-        let kinship = try Kinship(member, witnesses)
-        choices.sometimes("the same", if: kinship.kind == .same)
-        choices.sometimes("a conflict", if: kinship.isConflict)
+      for (source, reader) in others {
+        let relation = try SourceRelation(member, reader)
+        choices.sometimes("the same", if: relation.kind == .same)
+        choices.sometimes("a conflict", if: relation.isConflict)
         let isWrong =
-          source.kinship == .own && kinship.isConflict
-          || source.kinship == .twin && kinship.kind == .same
-        try choices.hold(!isWrong, "\(source.path) is called \(kinship.kind)")
+          source.relation == .own && relation.isConflict
+          || source.relation == .twin && relation.kind == .same
+        try choices.hold(!isWrong, "\(source.path) is called \(relation.kind)")
       }
     }
   }
@@ -34,8 +34,8 @@ package enum HistoryLaws {
       reaching: ["a conflict"]
     ) { choices in
       let (member, others) = try read(choices)
-      for (source, witnesses) in others {
-        let (one, two) = (try Kinship(member, witnesses), try Kinship(witnesses, member))
+      for (source, reader) in others {
+        let (one, two) = (try SourceRelation(member, reader), try SourceRelation(reader, member))
         choices.sometimes("a conflict", if: one.isConflict)
         try choices.hold(
           one.isConflict == two.isConflict,
@@ -47,7 +47,7 @@ package enum HistoryLaws {
 
   /// Lets a member live, and reads it and all that could be named beside it.
   private static func read(_ choices: Choices) throws -> (
-    Witnesses, [(LivedCluster.Source, Witnesses)]
+    SourceReader, [(LivedCluster.Source, SourceReader)]
   ) {
     let past = choices.element(of: [LivedCluster.Past.nothing, .restored, .forked, .branched])
     let cluster = try LivedCluster(
@@ -59,9 +59,9 @@ package enum HistoryLaws {
       keepsBackups: true
     )
     let disk = InMemoryFileSystem(cluster.files)
-    func open(_ path: String) throws -> Witnesses {
+    func open(_ path: String) throws -> SourceReader {
       let report = try Verifier(disk, runner: SerialRunner()).verify(path)
-      guard let found = try Witnesses(report, on: disk, progress: SilentProgress()) else {
+      guard let found = try SourceReader(report, on: disk, progress: SilentProgress()) else {
         throw Falsified("\(path) cannot be read")
       }
       return found

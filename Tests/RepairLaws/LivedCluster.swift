@@ -39,7 +39,7 @@ struct LivedCluster {
   /// A directory or backup that can be named beside member `m1`.
   struct Source {
     /// How it is related to the member.
-    enum Kinship {
+    enum Relation {
       /// It has a state of the ledger, and is of the member's log.
       case own
       /// The member was restored from it.
@@ -51,7 +51,7 @@ struct LivedCluster {
     }
 
     let path: String
-    let kinship: Kinship
+    let relation: Relation
     /// How many writes of the ledger it has.
     let count: Int
   }
@@ -259,29 +259,30 @@ struct LivedCluster {
 
   private func stopAll() throws { for place in group.members.indices { try group.stop(place) } }
 
-  private mutating func keepBackup(_ path: String, _ kinship: Source.Kinship, _ count: Int) throws {
+  private mutating func keepBackup(_ path: String, _ relation: Source.Relation, _ count: Int) throws
+  {
     let disk = group.disks[0].afterKill()
     let source = try CheckedDatabase("", on: disk, runner: SerialRunner())
     defer { source.close() }
     _ = try DatabaseBackup(of: source, on: disk, runner: SerialRunner()).write(to: "backup.db")
     let bytes = try disk.contents(of: "backup.db", byteCountMax: .max)
-    keep([path: bytes], Source(path: path, kinship: kinship, count: count))
+    keep([path: bytes], Source(path: path, relation: relation, count: count))
   }
 
   private mutating func keepDirectory(
     _ place: Int,
     _ path: String,
-    _ kinship: Source.Kinship,
+    _ relation: Source.Relation,
     _ count: Int
   ) throws {
     keep(
       try group.disks[place].leftByKill(as: path),
-      Source(path: path, kinship: kinship, count: count)
+      Source(path: path, relation: relation, count: count)
     )
   }
 
   private mutating func keep(_ found: [String: [UInt8]], _ source: Source) {
-    choices.note("\(source.path): \(source.kinship), at revision \(ledger.revision)")
+    choices.note("\(source.path): \(source.relation), at revision \(ledger.revision)")
     files.merge(found) { $1 }
     sources.append(source)
     ledgers[source.path] = ledger

@@ -48,7 +48,7 @@ struct Oracle {
   var firstLoggedCount: Int? {
     guard files.isLogSpared else { return nil }
     if beginsWithFirstWrite { return 0 }
-    return trial.sources.filter { $0.kinship == .own && !hadAuth }.map(\.count).filter { count in
+    return trial.sources.filter { $0.relation == .own && !hadAuth }.map(\.count).filter { count in
       let puts = ledger.writes[count].state.keys.filter { $0.bucket == .key }
       let last = puts.map { ledger.lastChange(of: $0, within: count) }.max() ?? 0
       return traces.entries.contains(ledger.writes[last].index)
@@ -72,7 +72,7 @@ struct Oracle {
   /// Whether a named source has something that the member lacks or has otherwise, while etcd serves
   /// on the member; or nothing is left of the member, and the sources are of several histories.
   var mayLeaveChoice: Bool {
-    let isOfOtherHistory = trial.sources.contains { $0.kinship == .fork || $0.kinship == .twin }
+    let isOfOtherHistory = trial.sources.contains { $0.relation == .fork || $0.relation == .twin }
     guard canBeRead else { return isOfOtherHistory }
     // Nothing may tell whose the files are; such a member of several is replaced.
     if trial.cluster.memberCount > 1, !hasLoggedKey, !isDatabaseSpared { return true }
@@ -112,7 +112,7 @@ struct Oracle {
       traces.entries.contains(write.index) && write.index <= traces.wholeIndex && files.isLogSpared
       && (beginsWithFirstWrite || !write.isConditional && !couldRefuse)
     let isCopied = trial.sources.contains {
-      $0.kinship == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
+      $0.relation == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
     }
     choices.tally("excused: a changed value without a copy", if: !isLogged && !isCopied)
     return !isLogged && !isCopied
@@ -134,7 +134,7 @@ struct Oracle {
   }
 
   private var hasForeignDatabase: Bool {
-    trial.cluster.sources.contains { $0.path == files.copiedBackup && $0.kinship != .own }
+    trial.cluster.sources.contains { $0.path == files.copiedBackup && $0.relation != .own }
   }
 
   /// Whether the database is of another history, is ahead of the WAL, and has each of its values
@@ -201,7 +201,7 @@ struct Oracle {
     }
     try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) differ, although the files have all")
     let isPlain =
-      beginsWithFirstWrite && files.isLogSpared && trial.sources.allSatisfy { $0.kinship == .own }
+      beginsWithFirstWrite && files.isLogSpared && trial.sources.allSatisfy { $0.relation == .own }
     try choices.hold(outcome.grade == .whole || !isPlain, "not whole, although the log has all")
   }
 

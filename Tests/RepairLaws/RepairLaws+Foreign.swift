@@ -74,7 +74,7 @@ private struct TwoHistories {
     choices.steps(0...1) { _ in
       files.apply(choices.element(of: [.cutLog, .zeroPage, .cutDatabase]))
     }
-    let own = cluster.sources.filter { [.own, .origin].contains($0.kinship) }
+    let own = cluster.sources.filter { [.own, .origin].contains($0.relation) }
     let sources = own.filter { $0.path.hasSuffix(".db") && choices.chance(1, in: 3) }
     trial = try RepairTrial(cluster, files, sources: sources, choices)
     other = cluster.ledgers[path] ?? Ledger()

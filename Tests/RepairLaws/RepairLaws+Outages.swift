@@ -50,7 +50,7 @@ extension RepairLaws {
       // The file has what the last database had, so it is a source of that many writes.
       let index = Traces.consistentIndexes(in: cluster.files["m1/member/snap/db"] ?? []).max() ?? 0
       let count = cluster.ledger.count(upTo: index)
-      trial.sources = [LivedCluster.Source(path: "db.tmp", kinship: .own, count: count)]
+      trial.sources = [LivedCluster.Source(path: "db.tmp", relation: .own, count: count)]
       try trial.oracle.check(outcome)
     }
   }

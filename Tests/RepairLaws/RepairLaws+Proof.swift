@@ -91,7 +91,7 @@ extension RepairLaws {
   {
     let all = try ([path] + others).compactMap { path in
       let report = try Verifier(disk, runner: SerialRunner()).verify(path)
-      return try Witnesses(report, on: disk, progress: SilentProgress())
+      return try SourceReader(report, on: disk, progress: SilentProgress())
     }
     var sources = try all.map(SourceFacts.init)
     (sources[0].isOwn, sources[0].isDiscarded) = (true, true)

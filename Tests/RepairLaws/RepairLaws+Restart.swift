@@ -34,7 +34,7 @@ extension RepairLaws {
       }
       let traces = try Traces(cluster, files)
       guard let run = try SecondLife(on: &files, choices) else { try choices.discard() }
-      let sources = cluster.sources.filter { $0.kinship != .twin && choices.chance(1, in: 4) }
+      let sources = cluster.sources.filter { $0.relation != .twin && choices.chance(1, in: 4) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard let outcome = try trial.requireRepair() else { return }
       if !files.isLogSpared, files.damages != [.removeLog], trial.oracle.beginsWithFirstWrite {
@@ -58,7 +58,7 @@ extension RepairLaws {
         keepsBackups: true
       )
       var files = DamagedFiles(cluster, choices)
-      let sources = cluster.sources.filter { $0.kinship == .own && $0.path.hasSuffix(".db") }
+      let sources = cluster.sources.filter { $0.relation == .own && $0.path.hasSuffix(".db") }
       let first = Int64(choices.int(in: 2...max(Int(cluster.ledger.revision), 2)))
       try files.dropRows(first...first + Int64(choices.int(in: 0...5)))
       guard let run = try SecondLife(on: &files, isAPIServer: choices.bool(), choices) else {
@@ -124,7 +124,7 @@ extension RepairLaws {
         files.replaceDatabase(by: choices.element(of: older + ["old/member/snap/db"]))
       }
       let sources = (older + ["old"]).filter { _ in choices.chance(2, in: 3) }
-        .map { LivedCluster.Source(path: $0, kinship: .fork, count: 0) }
+        .map { LivedCluster.Source(path: $0, relation: .fork, count: 0) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard let outcome = try trial.requireRepair() else { return }
       try run.checkNothingUnnamed(outcome, of: trial)
@@ -166,7 +166,7 @@ extension RepairLaws {
     )
     files.apply(choices.element(of: [.zeroPage, .zeroPage, .cutDatabase, .removeDatabase]))
     let sources = (cluster.sources.map(\.path) + paths).filter { _ in choices.chance(2, in: 3) }
-      .map { LivedCluster.Source(path: $0, kinship: .fork, count: 0) }
+      .map { LivedCluster.Source(path: $0, relation: .fork, count: 0) }
     let trial = try RepairTrial(cluster, files, sources: sources, choices)
     let isConsistent = choices.chance(1, in: 3)
     guard let outcome = try trial.repair({ $0.isConsistent = isConsistent }) else {

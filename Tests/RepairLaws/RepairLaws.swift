@@ -137,7 +137,7 @@ package enum RepairLaws {
         endsWithBackup: isRolledBack
       )
       var files = DamagedFiles(cluster, choices)
-      let backups = cluster.sources.filter { $0.path.hasSuffix(".db") && $0.kinship != .fork }
+      let backups = cluster.sources.filter { $0.path.hasSuffix(".db") && $0.relation != .fork }
       if isRolledBack {
         files.rollBack()
       } else if backups.isEmpty || choices.chance(1, in: 3) {
@@ -199,7 +199,7 @@ package enum RepairLaws {
       }
       choices.tally("a state that is proven", if: outcome.grade == .earlier)
       // The operator is told if nothing ties the source of the keys to this history.
-      let isForeign = trial.sources.contains { $0.kinship != .own }
+      let isForeign = trial.sources.contains { $0.relation != .own }
       guard outcome.grade != .unproven || !isForeign else {
         return choices.tally("an unproven source")
       }
@@ -218,14 +218,14 @@ package enum RepairLaws {
       var trial = try lone(choices, traffic, hasTwin: choices.bool(), damageCount: 0...2)
       guard !trial.cluster.sources.isEmpty else { try choices.discard() }
       let further = choices.element(of: trial.cluster.sources)
-      choices.tally("the further source is \(further.kinship)")
+      choices.tally("the further source is \(further.relation)")
       trial.sources.removeAll { $0.path == further.path }
       let before = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
       trial.sources.insert(further, at: choices.int(in: 0...trial.sources.count))
       let after = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
       // If no row is left, any backup may be the one that the member was restored from.
       let isDoubted = after?.losses.contains { $0.subject == .unprovenSource(further.path) } == true
-      if further.kinship == .twin, after != nil, !isDoubted || trial.traces.lastRevision > 0 {
+      if further.relation == .twin, after != nil, !isDoubted || trial.traces.lastRevision > 0 {
         try choices.hold(before?.served == after?.served, "a foreign source changes the result")
       }
       guard let before else { return }
@@ -235,7 +235,7 @@ package enum RepairLaws {
         return try choices.hold(trial.oracle.mayLeaveChoice, "refused only with \(further.path)")
       }
       // What a twin has in common with this history is right only by chance.
-      let twins = trial.sources.filter { $0.kinship == .twin }.map(\.path)
+      let twins = trial.sources.filter { $0.relation == .twin }.map(\.path)
       guard
         !before.losses.contains(where: { twins.map { .unprovenSource($0) }.contains($0.subject) })
       else { return }
@@ -273,7 +273,7 @@ package enum RepairLaws {
     guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
       return try choices.hold(
         proven == 0
-          || trial.sources.contains { $0.kinship == .fork } && !trial.oracle.beginsWithFirstWrite,
+          || trial.sources.contains { $0.relation == .fork } && !trial.oracle.beginsWithFirstWrite,
         "refused, although the log has the first \(proven) writes"
       )
     }
@@ -337,6 +337,6 @@ package enum RepairLaws {
 extension LivedCluster {
   /// The second and the third member.
   var peers: [Source] {
-    ["m2", "m3"].map { Source(path: $0, kinship: .own, count: ledger.count) }
+    ["m2", "m3"].map { Source(path: $0, relation: .own, count: ledger.count) }
   }
 }

@@ -12,7 +12,7 @@ import ToolDriver
 @Suite(.deadline)
 struct DigestEventsTests {
   /// The entries that decide whether etcd has refused a write.
-  private static func events(of source: Witnesses?) throws -> [String] {
+  private static func events(of source: SourceReader?) throws -> [String] {
     let log = try #require(try source?.log())
     return log.alarms.map { "\($0.index) \($0.term) isRaised \($0.isRaised)" }
       + log.authChanges.map { "\($0.index) \($0.bucket)" }
@@ -30,13 +30,13 @@ struct DigestEventsTests {
         )
       }
       let report = try Verifier(disk, runner: SerialRunner()).verify(member)
-      let own = try Witnesses(report, on: disk, progress: progress)
+      let own = try SourceReader(report, on: disk, progress: progress)
       let bytes = try Digest.encoded(report, own, host: "host", isConnected: false)
       let read = try #require(try Digest(bytes, at: "digest", isConnected: false).report)
       let wanted = try Self.events(of: own)
       choices.sometimes("alarm", if: wanted.contains { $0.contains("isRaised") })
       choices.sometimes("auth", if: wanted.contains { $0.contains("auth") })
-      let found = try Self.events(of: Witnesses(read, on: disk, progress: progress))
+      let found = try Self.events(of: SourceReader(read, on: disk, progress: progress))
       try choices.hold(found == wanted, "\(found) for \(wanted)")
     }.search(seed: 1, cases: 6)
     #expect(report.isPassed, "\(report)")

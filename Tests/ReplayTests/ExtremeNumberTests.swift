@@ -80,7 +80,7 @@ struct ExtremeNumberTests {
     let reports = try ["sound", "odd"].map { try ReplayAudit(fileSystem).verify($0).report }
     for order in [reports, reports.reversed()] {
       let sources = try order.compactMap {
-        try Witnesses($0, on: fileSystem, progress: SilentProgress())
+        try SourceReader($0, on: fileSystem, progress: SilentProgress())
       }
       let comparison = try MemberComparer(fileSystem).compare(sources)
       #expect(comparison?.members.count == 2)

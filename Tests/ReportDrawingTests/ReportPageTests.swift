@@ -27,7 +27,7 @@ struct ReportPageTests {
     let disk = InMemoryFileSystem(files)
     let found = try paths.map { try Verifier(disk, runner: SerialRunner()).verify($0) }
     let comparison = try MemberComparer(disk).compare(
-      found.compactMap { try Witnesses($0, on: disk, progress: SilentProgress()) }
+      found.compactMap { try SourceReader($0, on: disk, progress: SilentProgress()) }
     )
     let setting = Recovery.Setting(RepairPlanner(disk, runner: SerialRunner()))
     let recovery = try Recovery(of: found, comparison: comparison, setting)

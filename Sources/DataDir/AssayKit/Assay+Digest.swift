@@ -84,10 +84,10 @@ extension Assay {
   ) throws -> (
     Verification, [UInt8]?
   ) {
-    if let place = RemotePath(path) {
+    if let position = RemotePath(path) {
       let command = fileSystem.remote.shell.running(
-        ["assay", "digest", place.path, "-"],
-        on: place
+        ["assay", "digest", position.path, "-"],
+        on: position
       )
       throw AssayError(description: "\(shown(path)): let its host write it: \(command.text) > FILE")
     }
@@ -133,7 +133,7 @@ extension Assay {
     moved.parts?.layout.movePaths(full)
     let files = SectorSkippingFileSystem(view)
     return try view.reading(report.path, walDirectory: walDirectory, progress: progress) {
-      let source = try Witnesses(report, on: files, runner: ThreadRunner(), progress: progress)
+      let source = try SourceReader(report, on: files, runner: ThreadRunner(), progress: progress)
       return try Digest.encoded(moved, source, host: ThisProcess.hostName, isConnected: isConnected)
     }
   }

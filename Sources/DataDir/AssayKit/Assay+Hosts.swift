@@ -29,13 +29,13 @@ extension Assay {
   func remoteReport(_ path: String, walDirectory: String? = nil, replays: Bool = true)
     throws(FileError) -> TargetReport?
   {
-    guard let place = RemotePath(path) else { return nil }
+    guard let position = RemotePath(path) else { return nil }
     let order = Self.order(walDirectory, replays: replays)
     let bytes = try fileSystem.remote.result(ofWorkOn: path, order, progress: progress)
     guard let report = try Digest(bytes, at: path, isConnected: true).report else {
       throw .interrupted(path: path, reason: "the answer has no report")
     }
-    return report.moved(to: place.host)
+    return report.moved(to: position.host)
   }
 
   /// Returns the reports of the digests that stand for members, by the paths of the digests.
@@ -76,13 +76,13 @@ extension Assay {
           || directories.contains { $0.facts.memberID != nil && $0.facts.isOf(cluster: cluster) }
       }
     var found: [String: TargetReport] = [:]
-    for (place, digest) in standing.enumerated() {
+    for (position, digest) in standing.enumerated() {
       guard let report = digest.report else { continue }
       // Containers often share a host name; a placeholder keeps a step from running on the wrong one.
       let isUsable =
         !standing.contains(where: digest.sharesPlace) && directory(inPlaceOf: digest) == nil
         && RemotePath(host: digest.host, path: "/").fault == nil
-      var moved = report.moved(to: isUsable ? digest.host : "HOST-OF-DIGEST-\(place + 1)")
+      var moved = report.moved(to: isUsable ? digest.host : "HOST-OF-DIGEST-\(position + 1)")
       moved.addUnproven("what has become of \(shown(moved.path)) since this digest was written")
       moved.path = digest.path
       found[digest.path] = moved

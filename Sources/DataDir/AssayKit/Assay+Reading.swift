@@ -105,6 +105,8 @@ extension Assay {
   private static func requireWhole(_ path: String, _ part: String, _ count: Int) throws(AssayError)
   {
     guard count > 0 else { return }
-    throw AssayError(description: "\(path): the \(part) is damaged in \(counted(count, "place"))")
+    throw AssayError(
+      description: "\(path): the \(part) is damaged in \(counted(count, "position"))"
+    )
   }
 }

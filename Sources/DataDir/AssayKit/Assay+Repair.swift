@@ -140,7 +140,7 @@ extension Assay {
     func compare(_ others: [TargetReport]) throws -> MembersReport? {
       try MemberComparer(fileSystem, progress: progress).compare(
         ([plan.report] + others).compactMap {
-          try Witnesses($0, on: fileSystem, runner: ThreadRunner(), progress: progress)
+          try SourceReader($0, on: fileSystem, runner: ThreadRunner(), progress: progress)
         }
       )
     }
@@ -162,7 +162,7 @@ extension Assay {
     guard !backups.isEmpty, let found = try compare(members + backups),
       let later = found.laterBackup, later.isAheadOfQuorum
     else { return nil }
-    let path = found.members[later.place].path
+    let path = found.members[later.position].path
     return later.isProven ? .behindBackup(path) : .unprovenSource(path)
   }
 
@@ -183,19 +183,19 @@ extension Assay {
     walDirectory: String?
   ) throws -> (keys: ExportedKeys, remarks: [(path: String, reason: String)]) {
     let files = SectorSkippingFileSystem(fileSystem)
-    let sources = try ([path] + others).enumerated().map { place, path in
-      let report = try check(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
+    let sources = try ([path] + others).enumerated().map { position, path in
+      let report = try check(path, walDirectory: position == 0 ? walDirectory : nil, replays: true)
         .report
-      guard let source = try Witnesses(report, on: files, progress: progress) else {
+      guard let source = try SourceReader(report, on: files, progress: progress) else {
         throw AssayError(description: "\(shown(path)): it has no database and no whole WAL")
       }
       return source
     }
     let audit = ReplayAudit(files, showsContents: false, progress: progress)
     let further = try sources.dropFirst().flatMap { try audit.parts(of: $0, beside: sources[0]) }
-    let lineage = try Lineage(sources[0], further)
-    let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
-    return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
+    let related = try RelatedSources(sources[0], further)
+    let keys = try EarlierState(at: moment, of: related).read(in: files, progress: progress)
+    return (keys, ClusterHistory(related, in: files, progress: progress).remarks)
   }
 }
 

@@ -23,16 +23,16 @@ extension Assay {
     var replay = try checkEach(member, in: view, replays: replays, into: &result)
     result.notes += member.notes
     let alone = result.reports
-    for place in alone.indices {
-      result.reports[place].allowEmptyBackup(among: alone)
-      result.reports[place].acceptAsNewMember(among: alone)
-      result.reports[place].refuseAsNewMember(among: alone)
+    for position in alone.indices {
+      result.reports[position].allowEmptyBackup(among: alone)
+      result.reports[position].acceptAsNewMember(among: alone)
+      result.reports[position].refuseAsNewMember(among: alone)
     }
     let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
     var comparison: MembersReport?
     if result.reports.count(where: { $0.parts != nil }) > 1 {
       var sources = try result.reports.compactMap {
-        try Witnesses($0, on: files, runner: runner, progress: progress)
+        try SourceReader($0, on: files, runner: runner, progress: progress)
       }
       if replays { try compareWithBackup(&sources, &result.reports, on: files) }
       comparison = try MemberComparer(files, progress: progress).compare(sources)
@@ -85,17 +85,17 @@ extension Assay {
 
   /// Checks a member against a backup; does nothing if the paths belong to several members.
   private func compareWithBackup(
-    _ sources: inout [Witnesses],
+    _ sources: inout [SourceReader],
     _ reports: inout [TargetReport],
     on files: any FileSystem
   ) throws {
     let members = reports.indices.filter { reports[$0].kind == .dataDir }
     guard Set(members.map { reports[$0].facts.memberID }).count == 1, members.count < sources.count,
-      let place = sources.firstIndex(where: { $0.path == reports[members[0]].path })
+      let position = sources.firstIndex(where: { $0.path == reports[members[0]].path })
     else { return }
-    let own = sources[place]
-    let backup = try BaseBackup(Lineage(own, sources.filter { $0 !== own }))
-    (sources[place], reports[members[0]]) = try ReplayAudit(
+    let own = sources[position]
+    let backup = try BaseBackup(RelatedSources(own, sources.filter { $0 !== own }))
+    (sources[position], reports[members[0]]) = try ReplayAudit(
       files,
       runner: ThreadRunner(),
       progress: progress
@@ -112,19 +112,19 @@ extension Assay {
   ) throws -> FinishedReplay? {
     var paths = member.paths
     let digests = try Digest.take(from: &paths, on: fileSystem)
-    func log(of place: Int) -> String? { place == 0 ? member.walDirectory : nil }
+    func log(of position: Int) -> String? { position == 0 ? member.walDirectory : nil }
     if let log = log(of: 0), !member.isLogOfDeployment, paths.first.flatMap(RemotePath.init) == nil
     {
       try requireLogDirectory(log)
     }
-    for (place, path) in paths.enumerated() {
-      beginRemoteCheck(path, walDirectory: log(of: place), replays: replays)
+    for (position, path) in paths.enumerated() {
+      beginRemoteCheck(path, walDirectory: log(of: position), replays: replays)
     }
     var (replay, checkCount) = (FinishedReplay?.none, 0)
     var found: [(given: String, report: TargetReport)] = []
-    for (place, path) in paths.enumerated() {
+    for (position, path) in paths.enumerated() {
       do {
-        let log = log(of: place)
+        let log = log(of: position)
         let report =
           try remoteReport(path, walDirectory: log, replays: replays)
           ?? view.report(path, walDirectory: log, progress: progress) {
@@ -146,7 +146,7 @@ extension Assay {
       } catch let error as FileError {
         // A missing directory cannot hold later writes, so the plan need not wait for it.
         if case .notFound = error {
-          if place == 0, paths.count > 1, !path.sharesExtension(with: paths.dropFirst()) {
+          if position == 0, paths.count > 1, !path.sharesExtension(with: paths.dropFirst()) {
             result.gaps.missing.append(path)
             result.gaps.empty.append(path)
           }

@@ -35,12 +35,12 @@ struct BackupFolder {
     (self.path, self.assay) = (path, assay)
     try list(path, depth: 0)
     files.sort { ($0.modified, $0.path) > ($1.modified, $1.path) }
-    let place = try placeOfNewest()
-    let found = files[place]
+    let position = try placeOfNewest()
+    let found = files[position]
     try requireNoEmptySubfolder(after: found)
     newest = found.path
     // A link such as `latest.db` is no further backup.
-    files = files[(place + 1)...].filter {
+    files = files[(position + 1)...].filter {
       $0.details?.inode ?? 0 == 0 || $0.details != found.details
     }
   }
@@ -79,10 +79,10 @@ struct BackupFolder {
       }
       return !BackupName(file.path).isOfNote && FileContent(of: file.path, assay) == .rubble
     }
-    guard let place = failed ?? known else {
+    guard let position = failed ?? known else {
       throw .failed(path: path, operation: "read", reason: "no backup in this folder")
     }
-    return place
+    return position
   }
 
   /// Throws if a later run of the same job has made its subfolder, and written no backup into it.

@@ -33,7 +33,7 @@ struct OlderBackup {
   /// Makes the restore of that backup the step for the errors of each damaged one.
   func offer(in result: inout Verification) {
     let hasMember = result.reports.contains { $0.kind == .dataDir }
-    for (place, report) in result.reports.enumerated() {
+    for (position, report) in result.reports.enumerated() {
       guard let sound = substitute(for: report, among: result.reports),
         let revision = sound.facts.revision
       else { continue }
@@ -46,7 +46,7 @@ struct OlderBackup {
         ]
       )
       // Beside a member, which may have later writes, no restore is offered that was not before.
-      result.reports[place].revise { finding in
+      result.reports[position].revise { finding in
         if finding.severity == .error, !hasMember || !finding.steps.isEmpty {
           finding.steps = [step]
         }

@@ -69,14 +69,14 @@ extension PlannedRepair {
       plan.report.kind == .dataDir, MemberSite(plan.report)?.needsOthers == true
     else { return [] }
     return [
-      "it needs a quorum; if the other members are lost for good: \(plan.commandAlone)"
+      "it needs a quorum; if the other members are lost for good: \(RefusalAdvice(plan).commandAlone)"
     ]
   }
 
   /// What the operator may have to do instead of this repair.
   private var otherWays: [String] {
     guard case .repair = plan.verdict else { return [] }
-    return plan.unnamedSources.map(\.text) + (plan.losesData ? choices : [])
+    return RepairHints(plan: plan).unnamedSources.map(\.text) + (plan.losesData ? choices : [])
   }
 
   /// The other ways to treat the database and the WAL of a repair that loses data.
@@ -88,7 +88,7 @@ extension PlannedRepair {
     let lacksLog = plan.report.kind == .dataDir && plan.report.parts?.wal == nil
     return lacksLog
       ? ["if etcd runs with --wal-dir, the WAL may not be lost: give that option here, too"]
-      : plan.choiceOfHistory.map(\.text)
+      : RepairHints(plan: plan).choiceOfHistory.map(\.text)
   }
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
@@ -154,7 +154,7 @@ extension PlannedRepair {
     writer.endObject()
   }
 
-  private func advice(_ refusal: RepairRefusal) -> String { refusal.advice(for: plan) }
+  private func advice(_ refusal: RepairRefusal) -> String { RefusalAdvice(plan).text(for: refusal) }
 }
 
 extension RepairPromise {

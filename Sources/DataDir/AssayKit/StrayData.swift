@@ -75,7 +75,7 @@ extension TargetReport {
     do {
       for name in try StrayData.names(near: root, on: files) {
         let layout = try DataDirLayout(StrayData.path(of: name, in: root), on: files)
-        let old = try Witnesses(layout, on: files, progress: SilentProgress())
+        let old = try SourceReader(layout, on: files, progress: SilentProgress())
         // A restore begins the indexes again, so there only the revision shows the data.
         guard let index = old.consistentIndex,
           try index > end

@@ -18,16 +18,17 @@ extension Verification {
     public let alarmCount: Int
     /// When the file of a backup was written, in seconds since 1970.
     public let writtenSeconds: Int64?
-    /// Number of its findings of each level.
+    /// Number of its findings of each level, as the text counts them: without their consequences.
     public let findingCounts: [Issue.Level: Int]
 
     init(_ report: TargetReport, named: String, writtenSeconds: Int64?) {
       (namedPath, path, self.writtenSeconds) = (named, report.path, writtenSeconds)
       (revision, keyCount) = (report.facts.revision, report.facts.keys)
       (databaseByteCount, alarmCount) = (report.databaseByteCount, report.alarmCount)
+      let groups = report.groups
       findingCounts = [
-        .error: report.count(.error), .warning: report.count(.warning),
-        .notice: report.count(.notice),
+        .error: groups.count(.error), .warning: groups.count(.warning),
+        .notice: groups.count(.notice),
       ]
     }
   }

@@ -10,8 +10,10 @@ extension TargetReport {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func addPutOnMissingLease(on files: any FileSystem) throws {
     guard findings.contains(where: { $0.problem == .leaseMissing }), let backend = parts?.backend,
-      let put = try Witnesses(self, on: files, progress: SilentProgress())?
-        .firstPut(keepingOneOf: backend.missingLeases)
+      let put = try SourceReader(self, on: files, progress: SilentProgress()).map(
+        MissingLeases.init
+      )?
+      .firstPut(keepingOneOf: backend.missingLeases)
     else { return }
     let bucket = EtcdBucket.key.rawValue
     add([

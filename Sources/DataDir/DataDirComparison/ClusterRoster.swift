@@ -30,23 +30,23 @@ struct ClusterRoster: Sendable {
       break
     }
     let published = newestFirst.flatMap(\.publishedRecords)
-    for place in members.indices {
-      let own = published.filter { $0.id == members[place].id }
-      if members[place].name.isEmpty {
-        members[place].name = own.first { !$0.name.isEmpty }?.name ?? ""
+    for position in members.indices {
+      let own = published.filter { $0.id == members[position].id }
+      if members[position].name.isEmpty {
+        members[position].name = own.first { !$0.name.isEmpty }?.name ?? ""
       }
-      if members[place].clientURLs.isEmpty {
-        members[place].clientURLs = own.first { !$0.clientURLs.isEmpty }?.clientURLs ?? []
+      if members[position].clientURLs.isEmpty {
+        members[position].clientURLs = own.first { !$0.clientURLs.isEmpty }?.clientURLs ?? []
       }
-      if members[place].peerURLs == nil {
-        members[place].peerURLs = own.first { $0.peerURLs != nil }?.peerURLs
+      if members[position].peerURLs == nil {
+        members[position].peerURLs = own.first { $0.peerURLs != nil }?.peerURLs
       }
     }
     // Names and URLs are printed and become part of commands, so unsafe ones are removed.
-    for place in members.indices {
-      if !members[place].name.isPlain { members[place].name = "" }
-      members[place].clientURLs.removeAll { !$0.isPlain }
-      members[place].peerURLs?.removeAll { !$0.isPlain }
+    for position in members.indices {
+      if !members[position].name.isPlain { members[position].name = "" }
+      members[position].clientURLs.removeAll { !$0.isPlain }
+      members[position].peerURLs?.removeAll { !$0.isPlain }
     }
     members = members.ordered { ($0.name, $0.id) < ($1.name, $1.id) }
   }

@@ -33,7 +33,7 @@ struct ComparedMember: Sendable {
   var facts: Facts
 
   /// Its rows and entries.
-  let witnesses: Witnesses
+  let reader: SourceReader
 
   /// Creates the member from a source; nil if that was not verified.
   ///
@@ -41,15 +41,15 @@ struct ComparedMember: Sendable {
   ///   - source: The directory or backup.
   ///   - versions: The etcd minor versions of all members; used if this member's is unknown.
   /// - Throws: `FileError` if a file can no longer be read.
-  init?(_ source: Witnesses, beside versions: Set<String>) throws {
+  init?(_ source: SourceReader, beside versions: Set<String>) throws {
     guard let report = source.report, let parts = report.parts else { return nil }
-    witnesses = source
+    reader = source
     path = report.path
     self.parts = parts
     hasUnloggedRows = report.hasUnloggedRows
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
-    hasForeignDatabase = try source.hasForeignDatabase()
+    hasForeignDatabase = try EarlierRestore(source).hasForeignDatabase()
     isFromBeforeRestore = hasForeignDatabase && parts.wal?.isRestored == true && !hasUnloggedRows
     damagedLayers = Set(errors.map(\.problem.layer))
     hasWrongRows = errors.contains {
@@ -68,7 +68,7 @@ struct ComparedMember: Sendable {
   /// The database; nil if it could not be read.
   var database: BackendFacts? { parts.backend }
   /// Whether a server had its files open.
-  var isRunning: Bool { witnesses.report?.isRunning == true }
+  var isRunning: Bool { reader.report?.isRunning == true }
   /// Member id and cluster id, from the log's metadata.
   var identity: MemberMetadata? { log?.metadata }
   /// Raft index of the last entry the database has applied; 0 if it is not known.
@@ -112,7 +112,7 @@ extension ComparedMember {
   /// Returns whether the database is empty and the WAL has no client request since index 1.
   func isUnused() throws -> Bool {
     try database?.revision == 1 && database?.isWhole == true && log?.isWhole == true
-      && witnesses.log().isUnused
+      && reader.log().isUnused
   }
 
   /// Whether the rows are reliable: the database is complete and has no error.
@@ -127,7 +127,7 @@ extension ComparedMember {
   func hasReceived(databaseOf other: ComparedMember) throws -> Bool {
     guard log != nil, appliedIndex > lastEntry.index, facts.hashKV == other.facts.hashKV,
       appliedIndex == other.database?.consistentIndex,
-      case .sameEntry = try Kinship(witnesses, other.witnesses).witness
+      case .sameEntry = try SourceRelation(reader, other.reader).evidence
     else { return false }
     return true
   }
@@ -153,7 +153,7 @@ extension ComparedMember {
   var databaseFault: String {
     guard database != nil else { return "no database" }
     if isFromBeforeRestore { return "the database has none of the writes since the restore" }
-    return witnesses.damage.hasOtherHistory && witnesses.damage.hasWholeTree
+    return reader.damage.hasOtherHistory && reader.damage.hasWholeTree
       ? "the database and the WAL have different histories" : "the database is damaged"
   }
 

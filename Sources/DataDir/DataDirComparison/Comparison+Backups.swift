@@ -9,18 +9,18 @@ internal import SchemaFormat
 /// A database without a WAL that goes on after the WAL of every named member.
 package struct LaterBackup: Equatable, Sendable {
   /// Its position on the command line.
-  package var place: Int
+  package var position: Int
   /// Whether a row or an entry shows that it is of the members' history.
   package var isProven: Bool
   /// Whether so many sound voters lack its writes that no quorum can have them.
   package var isAheadOfQuorum: Bool
 }
 
-extension Kinship {
+extension SourceRelation {
   /// Whether a member's WAL has the last put before the fork, as it has not after a restore.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
-  func forks(_ backup: Witnesses, insideLogOf member: Witnesses) throws -> Bool {
+  func forks(_ backup: SourceReader, insideLogOf member: SourceReader) throws -> Bool {
     guard kind == .forked, let shared = sharedRevision,
       let row = try backup.rows().rows.last(where: { $0.sum.main <= shared && !$0.isTombstone })
     else { return false }
@@ -34,17 +34,18 @@ extension Comparison {
   /// That happens after a rollback. A restore starts a new WAL, so it does not count.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
-  func forkedBackups() throws -> [(place: Int, member: ComparedMember, kinship: Kinship)] {
-    guard let member = grouping.places.map({ members[$0] }).first(where: \.isSound) else {
+  func forkedBackups() throws -> [(position: Int, member: ComparedMember, relation: SourceRelation)]
+  {
+    guard let member = grouping.positions.map({ members[$0] }).first(where: \.isSound) else {
       return []
     }
-    return try members.enumerated().compactMap { place, backup in
-      guard grouping.standings[place] == .database, backup.hasSoundDatabase,
-        case let kinship = try Kinship(member.witnesses, backup.witnesses),
-        try backup.witnesses.revision() > kinship.sharedRevision ?? .max,
-        try kinship.forks(backup.witnesses, insideLogOf: member.witnesses)
+    return try members.enumerated().compactMap { position, backup in
+      guard grouping.standings[position] == .database, backup.hasSoundDatabase,
+        case let relation = try SourceRelation(member.reader, backup.reader),
+        try backup.reader.revision() > relation.sharedRevision ?? .max,
+        try relation.forks(backup.reader, insideLogOf: member.reader)
       else { return nil }
-      return (place, member, kinship)
+      return (position, member, relation)
     }
   }
 
@@ -55,18 +56,18 @@ extension Comparison {
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkForkedBackups() throws {
     let forked = try forkedBackups().ordered {
-      members[$0.place].appliedIndex > members[$1.place].appliedIndex
+      members[$0.position].appliedIndex > members[$1.position].appliedIndex
     }
-    for (place, member, kinship) in forked {
+    for (position, member, relation) in forked {
       var isIdle = false
-      if case .otherEntry(let fork) = kinship.witness {
-        isIdle = try grouping.places.allSatisfy { !(try members[$0].hasWrites(from: fork)) }
+      if case .otherEntry(let fork) = relation.evidence {
+        isIdle = try grouping.positions.allSatisfy { !(try members[$0].hasWrites(from: fork)) }
       }
-      let shared = kinship.sharedRevision ?? 0
+      let shared = relation.sharedRevision ?? 0
       report.findings.append(
         Finding(
           .behindBackup,
-          at: Place(file: members[place].path),
+          at: Place(file: members[position].path),
           observed: "\(isIdle ? "later" : "other") writes after revision \(shared)",
           expected: "those of \(member.path)",
           severity: isIdle ? .error : .warning,
@@ -76,9 +77,9 @@ extension Comparison {
               + "writes since; `assay diff` lists the keys"
         )
       )
-      report.forkedBackup = report.forkedBackup ?? place
+      report.forkedBackup = report.forkedBackup ?? position
       if isIdle, report.laterBackup == nil {
-        report.laterBackup = LaterBackup(place: place, isProven: false, isAheadOfQuorum: true)
+        report.laterBackup = LaterBackup(position: position, isProven: false, isAheadOfQuorum: true)
       }
     }
   }
@@ -87,16 +88,16 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkRevisionAfterRestore() throws {
-    let current = grouping.places.map { members[$0] }
+    let current = grouping.positions.map { members[$0] }
     guard report.laterBackup == nil, !report.isUndecided, current.allSatisfy(\.isSound),
-      let member = newestDatabase(of: grouping.places), member.log?.isRestored == true,
+      let member = newestDatabase(of: grouping.positions), member.log?.isRestored == true,
       let revision = member.database?.revision,
       !report.findings.contains(where: { $0.problem == .behindBackup })
     else { return }
     let later = try members.filter { backup in
       try backup.parts.layout.isSealable && backup.hasSoundDatabase
         && backup.database?.revision ?? 0 > revision
-        && Kinship(member.witnesses, backup.witnesses).kind == .forked
+        && SourceRelation(member.reader, backup.reader).kind == .forked
     }
     guard let newest = later.max(by: { $0.database?.revision ?? 0 < $1.database?.revision ?? 0 })
     else { return }
@@ -122,14 +123,14 @@ extension Comparison {
     }
     guard !directories.isEmpty,
       directories.allSatisfy({
-        members[$0].database?.isUnused ?? true && members[$0].witnesses.report?.verdict != .errors
+        members[$0].database?.isUnused ?? true && members[$0].reader.report?.verdict != .errors
       }),
       let newest = backups.max(by: {
         members[$0].database?.revision ?? 0 < members[$1].database?.revision ?? 0
       }),
       let revision = members[newest].database?.revision, revision > 1
     else { return }
-    report.laterBackup = LaterBackup(place: newest, isProven: false, isAheadOfQuorum: true)
+    report.laterBackup = LaterBackup(position: newest, isProven: false, isAheadOfQuorum: true)
     add(
       .behindBackup,
       newest,
@@ -143,8 +144,8 @@ extension Comparison {
   private func isOlderThanOrigin(_ backup: ComparedMember) throws -> Bool {
     try members.contains { origin in
       try origin.log == nil && origin.database?.revision ?? 0 > backup.database?.revision ?? 0
-        && grouping.places.contains {
-          try Lineage(members[$0].witnesses, [origin.witnesses]).relatives[0].mayBeginLog
+        && grouping.positions.contains {
+          try RelatedSources(members[$0].reader, [origin.reader]).relatives[0].mayBeginLog
         }
     }
   }
@@ -153,7 +154,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkBackups() throws {
-    let logs = grouping.places.map { members[$0] }
+    let logs = grouping.positions.map { members[$0] }
     guard let end = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else {
       return checkEmptyMembers()
     }
@@ -164,43 +165,43 @@ extension Comparison {
     // If the database is missing, etcd starts at revision 1 and replays a WAL that has entry 1.
     let startsEmpty = logs.allSatisfy { $0.log?.beginsWithoutDatabase == true }
     let revisions = try stored.map {
-      ($0.path, try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision())
+      ($0.path, try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.reader.revision())
     }
-    let soundCount = grouping.places.count {
+    let soundCount = grouping.positions.count {
       grouping.standings[$0] == .voter && members[$0].isSound && !members[$0].isOutdated
     }
     let isAheadOfQuorum =
       soundCount > 0 && grouping.roster.voters.count - soundCount < grouping.roster.quorumCount
-    let found = try members.enumerated().compactMap { place, backup -> LaterBackup? in
+    let found = try members.enumerated().compactMap { position, backup -> LaterBackup? in
       let last = isUnused && backup.database?.revision ?? 1 > 1 ? 0 : end
-      guard grouping.standings[place] == .database, backup.hasSoundDatabase,
+      guard grouping.standings[position] == .database, backup.hasSoundDatabase,
         backup.damagedLayers.isDisjoint(with: [.snap]), backup.appliedIndex > last
       else { return nil }
       let revision =
         revisions.filter { $0.0 != backup.path }.map(\.1).max() ?? (startsEmpty ? 1 : .max)
-      let views = try logs.flatMap { try Lineage($0.witnesses, [backup.witnesses]).relatives }
+      let views = try logs.flatMap { try RelatedSources($0.reader, [backup.reader]).relatives }
       guard
         try zip(views, logs).allSatisfy({
-          try $0.use == .everything || $0.mayGoOn(after: revision, of: $1.witnesses)
+          try $0.use == .everything || $0.mayGoOn(after: revision, of: $1.reader)
         }),
         case let isProven = views.contains(where: { $0.use == .everything }),
-        try isProven || backup.witnesses.isLater(thanEntry: last, revision: revision)
+        try isProven || backup.reader.isLater(thanEntry: last, revision: revision)
       else { return nil }
       guard try isProven || !isOlderThanOrigin(backup) else { return nil }
-      return LaterBackup(place: place, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)
+      return LaterBackup(position: position, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)
     }
     report.laterBackup = found.max {
-      members[$0.place].appliedIndex < members[$1.place].appliedIndex
+      members[$0.position].appliedIndex < members[$1.position].appliedIndex
     }
     guard let later = report.laterBackup, isAheadOfQuorum else { return }
     add(
       .behindBackup,
-      later.place,
-      index: members[later.place].appliedIndex,
-      observed: "entries up to \(members[later.place].appliedIndex)",
+      later.position,
+      index: members[later.position].appliedIndex,
+      observed: "entries up to \(members[later.position].appliedIndex)",
       expected: isUnused
-        ? "no key, as in \(paths(grouping.places))"
-        : "at most \(end), the last entry of \(paths(grouping.places))",
+        ? "no key, as in \(paths(grouping.positions))"
+        : "at most \(end), the last entry of \(paths(grouping.positions))",
       consequence: later.isProven
         ? nil : "if it is of their history, etcd starts without the writes that only it has"
     )
@@ -210,7 +211,7 @@ extension Comparison {
 extension ComparedMember {
   /// Returns whether it may have applied or logged a client's change, at or after an index.
   fileprivate func hasWrites(from index: UInt64) throws -> Bool {
-    let log = try witnesses.log()
+    let log = try reader.log()
     return reachedIndex >= index
       && (!log.runs.covers(index...reachedIndex) || log.writes.contains { $0.index >= index }
         || !log.buckets { $0 >= index }.isEmpty)

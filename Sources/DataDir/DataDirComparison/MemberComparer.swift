@@ -28,21 +28,22 @@ package struct MemberComparer {
   /// - Returns: The comparison; nil if fewer than two paths have a database or a log.
   /// - Throws: `FileError` if a file can no longer be read.
   /// - Complexity: O(*n*) in the bytes of all logs and databases
-  package func compare(_ sources: [Witnesses]) throws -> MembersReport? {
+  package func compare(_ sources: [SourceReader]) throws -> MembersReport? {
     let directories = sources.compactMap(\.report).filter { $0.kind == .dataDir }
     let versions = Set(directories.compactMap(\.facts.forecastVersion))
     var members = try sources.compactMap { try ComparedMember($0, beside: versions) }
     guard members.count > 1 else { return nil }
     let unrestored = members.filter(\.isFromBeforeRestore)
-    for place in members.indices where try unrestored.contains(where: members[place].hasReceived) {
-      (members[place].hasForeignDatabase, members[place].isFromBeforeRestore) = (true, true)
+    for position in members.indices
+    where try unrestored.contains(where: members[position].hasReceived) {
+      (members[position].hasForeignDatabase, members[position].isFromBeforeRestore) = (true, true)
     }
-    for place in members.indices where members[place].hasImpossibleIndex(beside: members) {
-      members[place].hasForeignDatabase = true
+    for position in members.indices where members[position].hasImpossibleIndex(beside: members) {
+      members[position].hasForeignDatabase = true
     }
     // If any member is running, a digest that was saved to a file may be out of date.
-    for place in members.indices where members.contains(where: \.isRunning) {
-      members[place].isOutdated = members[place].witnesses.report?.origin?.isConnected == false
+    for position in members.indices where members.contains(where: \.isRunning) {
+      members[position].isOutdated = members[position].reader.report?.origin?.isConnected == false
     }
     var state = Comparison(members)
     try state.readLogs()
@@ -68,7 +69,7 @@ package struct MemberComparer {
     try state.findSalvagedIndexes()
     try state.rankSources()
     try addTimes(&state)
-    state.report.usesV2 = try state.grouping.places.contains { try members[$0].witnesses.usesV2() }
+    state.report.usesV2 = try state.grouping.positions.contains { try members[$0].reader.usesV2() }
     try state.finish()
     return state.report
   }
@@ -78,10 +79,10 @@ extension MemberComparer {
   /// Adds the time in which the entries were written that a recovery would lose.
   private func addTimes(_ state: inout Comparison) throws(FileError) {
     let sources = state.report.sources
-    let whole = state.grouping.places.filter { state.faults[$0] == nil }
+    let whole = state.grouping.positions.filter { state.faults[$0] == nil }
     guard sources.contains(where: { $0.isUsable && $0.lostEntryCount > 0 }),
       let newest = whole.max(by: { state.members[$0].lastEntry < state.members[$1].lastEntry }),
-      let part = state.members[newest].parts.layout.wal, !state.members[newest].witnesses.isFar
+      let part = state.members[newest].parts.layout.wal, !state.members[newest].reader.isFar
     else { return }
     let last = state.members[newest].lastEntry.index
     let clock = try LeaseClock(
@@ -90,12 +91,12 @@ extension MemberComparer {
       on: fileSystem,
       progress: progress
     )
-    for place in sources.indices
-    where sources[place].lostEntryCount > 0 && sources[place].hasIndexes {
-      guard let end = clock.seconds[last], let start = clock.seconds[sources[place].keptIndex]
+    for position in sources.indices
+    where sources[position].lostEntryCount > 0 && sources[position].hasIndexes {
+      guard let end = clock.seconds[last], let start = clock.seconds[sources[position].keptIndex]
       else { continue }
       let (seconds, isTooLong) = end.subtractingReportingOverflow(start)
-      if !isTooLong { state.report.sources[place].lostSeconds = seconds }
+      if !isTooLong { state.report.sources[position].lostSeconds = seconds }
     }
   }
 }
@@ -141,7 +142,7 @@ struct Comparison {
   /// Adds a finding about a directory.
   mutating func add(
     _ problem: Problem,
-    _ place: Int,
+    _ position: Int,
     index: UInt64? = nil,
     revision: Place.Row? = nil,
     key: Place.Key? = nil,
@@ -152,7 +153,7 @@ struct Comparison {
     report.findings.append(
       Finding(
         problem,
-        at: Place(file: members[place].path, index: index, revision: revision, key: key),
+        at: Place(file: members[position].path, index: index, revision: revision, key: key),
         observed: observed,
         expected: expected,
         consequence: consequence
@@ -161,62 +162,62 @@ struct Comparison {
   }
 
   /// Paths of some directories, such as `m1, m2 and m3`.
-  func paths(_ places: some Sequence<Int>) -> String {
-    listed(places.map { members[$0].path })
+  func paths(_ positions: some Sequence<Int>) -> String {
+    listed(positions.map { members[$0].path })
   }
 
   /// The highest committed index of all members.
-  var committedIndex: UInt64 { committedIndex(of: grouping.places) }
+  var committedIndex: UInt64 { committedIndex(of: grouping.positions) }
 
   /// The highest committed index that each running member must have.
   ///
   /// The commit index of a running member is ignored, because it grows while we read the members.
   /// If a quorum is running, stopped members are ignored too: they may have stopped just now.
   var committedIndexAtRest: UInt64 {
-    let running = grouping.places.filter { members[$0].isRunning }
+    let running = grouping.positions.filter { members[$0].isRunning }
     return running.count { grouping.standings[$0] == .voter } >= grouping.roster.quorumCount
-      ? 0 : committedIndex(of: grouping.places.filter { !running.contains($0) })
+      ? 0 : committedIndex(of: grouping.positions.filter { !running.contains($0) })
   }
 
   /// Returns whether a directory may have got an entry after it was read.
-  func mayHaveGoneOn(_ place: Int, to index: UInt64) -> Bool {
-    members[place].isOutdated || members[place].isRunning && index > committedIndexAtRest
+  func mayHaveGoneOn(_ position: Int, to index: UInt64) -> Bool {
+    members[position].isOutdated || members[position].isRunning && index > committedIndexAtRest
   }
 
-  private func committedIndex(of places: [Int]) -> UInt64 {
-    (places.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
+  private func committedIndex(of positions: [Int]) -> UInt64 {
+    (positions.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
   }
 
   /// Marks members that have no database, and whose log cannot give one.
   ///
   /// A server would start on such a log, and serve only what its entries make.
   mutating func checkLogsAlone() {
-    let hasUnloggedRows = grouping.places.contains { members[$0].hasUnloggedRows }
-    for place in grouping.places where faults[place] == nil {
-      let member = members[place]
+    let hasUnloggedRows = grouping.positions.contains { members[$0].hasUnloggedRows }
+    for position in grouping.positions where faults[position] == nil {
+      let member = members[position]
       guard member.isSound, member.database?.isUnused ?? true,
         hasUnloggedRows || member.log?.beginsWithoutDatabase == false
       else { continue }
-      faults[place] = "no database, and its WAL cannot give one"
+      faults[position] = "no database, and its WAL cannot give one"
     }
   }
 
   /// The voter or learner whose place a directory has: by its id, or for a stranger by its URL.
-  func seat(of place: Int) -> UInt64? {
-    guard let id = members[place].identity?.nodeID else { return nil }
-    guard case .foreign = grouping.standings[place] else {
-      return grouping.standings[place].isMember ? id : nil
+  func seat(of position: Int) -> UInt64? {
+    guard let id = members[position].identity?.nodeID else { return nil }
+    guard case .foreign = grouping.standings[position] else {
+      return grouping.standings[position].isMember ? id : nil
     }
-    return successor(of: place)
+    return successor(of: position)
   }
 
   /// The member that has the peer URL of a directory, and whose own directory is not named.
-  func successor(of place: Int) -> UInt64? {
-    guard let id = members[place].identity?.nodeID else { return nil }
-    let urls = Set(ClusterRoster([members[place]]).member(id)?.peerURLs ?? [])
+  func successor(of position: Int) -> UInt64? {
+    guard let id = members[position].identity?.nodeID else { return nil }
+    let urls = Set(ClusterRoster([members[position]]).member(id)?.peerURLs ?? [])
     return grouping.roster.members.first { member in
       !urls.isDisjoint(with: member.peerURLs ?? [])
-        && !grouping.places.contains { members[$0].identity?.nodeID == member.id }
+        && !grouping.positions.contains { members[$0].identity?.nodeID == member.id }
     }?.id
   }
 
@@ -227,26 +228,26 @@ struct Comparison {
     report.roster = grouping.roster.members
     report.committedIndex = committedIndex
     report.committedIndexAtRest = committedIndexAtRest
-    report.members = try members.indices.map { place in
-      let member = members[place]
+    report.members = try members.indices.map { position in
+      let member = members[position]
       let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }
       return MembersReport.Member(
         path: member.path,
-        standing: grouping.standings[place],
+        standing: grouping.standings[position],
         memberID: member.identity.map { hexadecimal($0.nodeID) },
         name: record.flatMap { $0.name.isEmpty ? nil : $0.name },
         lastTerm: member.lastEntry.term,
         lastIndex: max(member.lastEntry.index, member.appliedIndex),
-        salvagedIndex: salvagedIndexes[place],
+        salvagedIndex: salvagedIndexes[position],
         isFromBeforeRestore: member.isFromBeforeRestore,
         revision: member.database?.revision,
-        lastRowRevision: isDirectoryWithoutID(place) ? try member.witnesses.lastRowRevision() : 0,
-        source: report.sources.first { $0.place == place },
-        seat: seat(of: place),
-        isSound: member.isSound && faults[place] == nil,
-        hasNewLog: replacedLogs.contains(place),
+        lastRowRevision: isDirectoryWithoutID(position) ? try member.reader.lastRowRevision() : 0,
+        source: report.sources.first { $0.position == position },
+        seat: seat(of: position),
+        isSound: member.isSound && faults[position] == nil,
+        hasNewLog: replacedLogs.contains(position),
         isUnused: try member.isUnused(),
-        ownKeys: ownKeys[place] ?? []
+        ownKeys: ownKeys[position] ?? []
       )
     }
     report.findings = report.findings.ordered { $0.problem.id < $1.problem.id }

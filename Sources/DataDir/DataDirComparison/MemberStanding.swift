@@ -51,7 +51,7 @@ struct ClusterGrouping: Sendable {
   /// Cluster id that most directories have; nil if none has a log.
   private(set) var clusterID: UInt64?
   /// Positions of the directories that belong to the cluster.
-  private(set) var places: [Int] = []
+  private(set) var positions: [Int] = []
   /// The members of the cluster.
   private(set) var roster = ClusterRoster([])
   /// Standing of each directory, by position.
@@ -63,37 +63,39 @@ struct ClusterGrouping: Sendable {
   /// many, it is the one of the first directory.
   init(_ directories: [ComparedMember]) {
     standings = directories.map { _ in .database }
-    var clusters: [(id: UInt64, places: [Int])] = []
-    for (place, directory) in directories.enumerated() {
+    var clusters: [(id: UInt64, positions: [Int])] = []
+    for (position, directory) in directories.enumerated() {
       guard let id = directory.identity?.clusterID else { continue }
       if let known = clusters.firstIndex(where: { $0.id == id }) {
-        clusters[known].places.append(place)
+        clusters[known].positions.append(position)
       } else {
-        clusters.append((id, [place]))
+        clusters.append((id, [position]))
       }
     }
-    func memberCount(_ places: [Int]) -> Int {
-      Set(places.compactMap { directories[$0].identity?.nodeID }).count
+    func memberCount(_ positions: [Int]) -> Int {
+      Set(positions.compactMap { directories[$0].identity?.nodeID }).count
     }
-    let largest = clusters.map { memberCount($0.places) }.max()
-    guard let cluster = clusters.first(where: { memberCount($0.places) == largest }) else { return }
+    let largest = clusters.map { memberCount($0.positions) }.max()
+    guard let cluster = clusters.first(where: { memberCount($0.positions) == largest }) else {
+      return
+    }
     clusterID = cluster.id
-    keep(cluster.places, of: directories)
+    keep(cluster.positions, of: directories)
     for other in clusters where other.id != cluster.id {
-      let foreign = ClusterRoster(other.places.map { directories[$0] })
-      for place in other.places { standings[place] = .foreign(origin(of: foreign)) }
+      let foreign = ClusterRoster(other.positions.map { directories[$0] })
+      for position in other.positions { standings[position] = .foreign(origin(of: foreign)) }
     }
   }
 
   /// Keeps only some directories in the cluster, and takes the membership from them.
-  mutating func keep(_ places: [Int], of directories: [ComparedMember]) {
-    self.places = places
-    roster = ClusterRoster(places.map { directories[$0] })
-    for place in places { standings[place] = standing(of: directories[place]) }
+  mutating func keep(_ positions: [Int], of directories: [ComparedMember]) {
+    self.positions = positions
+    roster = ClusterRoster(positions.map { directories[$0] })
+    for position in positions { standings[position] = standing(of: directories[position]) }
   }
 
   /// Overrides the standing of a directory.
-  mutating func set(_ place: Int, _ standing: MemberStanding) { standings[place] = standing }
+  mutating func set(_ position: Int, _ standing: MemberStanding) { standings[position] = standing }
 
   private func standing(of directory: ComparedMember) -> MemberStanding {
     guard let id = directory.identity?.nodeID else { return .unknown }

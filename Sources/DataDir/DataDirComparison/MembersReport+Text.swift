@@ -81,9 +81,9 @@ extension MembersReport {
 
   /// One line for each directory that a recovery could use, the best first.
   private var sourceLines: [String] {
-    let width = sources.map { members[$0.place].path.count }.max() ?? 0
+    let width = sources.map { members[$0.position].path.count }.max() ?? 0
     return sources.enumerated().map { rank, source in
-      let member = members[source.place]
+      let member = members[source.position]
       let head = label(rank == 0 ? "sources" : "") + ReportForm.padded(member.path, width + 1)
       guard case .unusable(let reason) = source.method else {
         let revision = member.revision.map { ", revision \($0)" } ?? ""
@@ -130,8 +130,8 @@ extension MembersReport.History {
 }
 
 extension MemberStanding {
-  /// Role of the directory for the text report; nil for a voter.
-  fileprivate var text: String? {
+  /// Role of the directory for people; nil for a voter or a single database.
+  package var text: String? {
     switch self {
     case .voter, .database: nil
     case .learner: "learner"

@@ -149,7 +149,7 @@ package struct MembersReport: Sendable {
   /// choose a history.
   package var bestMember: String? {
     guard !isUndecided, let best = sources.first, best.isUsable else { return nil }
-    return members[best.place].path
+    return members[best.position].path
   }
 
   /// Adds something that could not be proven, unless the report has it already.

@@ -19,7 +19,7 @@ package struct RecoverySource: Equatable, Sendable {
   }
 
   /// Position of the directory on the command line.
-  package var place: Int
+  package var position: Int
   /// How the directory can be used for a recovery.
   package var method: Method
   /// Raft index of the last entry that the cluster has after the recovery.
@@ -89,15 +89,16 @@ extension Comparison {
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func rankSources() throws {
     // The ranking compares raft indexes, so it needs at least one WAL.
-    guard !grouping.places.isEmpty else { return }
+    guard !grouping.positions.isEmpty else { return }
     let (standings, voterCount) = (grouping.standings, grouping.roster.voters.count)
-    let places = members.indices.filter { place in
-      grouping.places.contains(place) || standings[place] == .database && hasComparableRows(place)
+    let positions = members.indices.filter { position in
+      grouping.positions.contains(position)
+        || standings[position] == .database && hasComparableRows(position)
     }
     let backup = report.laterBackup.flatMap { $0.isProven ? $0 : nil }
-    let backupIndex = backup.map { members[$0.place].appliedIndex } ?? 0
+    let backupIndex = backup.map { members[$0.position].appliedIndex } ?? 0
     let committed = max(committedIndex, backupIndex)
-    let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
+    let trusted = positions.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
     // Entries behind damage cannot be kept, but a client may have been told of them.
     let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
@@ -105,34 +106,34 @@ extension Comparison {
     let received = trusted.flatMap(\.parts.unusedDatabases).map(\.index)
     report.snapshotIndex = trusted.map(\.snapshotIndex).max() ?? 0
     let saved = received.filter { $0 < WALReport.indexBound }
-    let stored = grouping.places.map { members[$0].committedIndex } + [backupIndex]
+    let stored = grouping.positions.map { members[$0].committedIndex } + [backupIndex]
     let known = (stored + hidden + saved).reduce(newest?.index ?? 0, max)
     try checkLaterCommits(after: known, in: trusted)
     let last = report.laterMembers.map(\.index).reduce(
       max(known, committed, report.snapshotIndex),
       max
     )
-    let logs = places.map { members[$0] }.filter { $0.log != nil }
-    let voters = places.filter { standings[$0] == .voter }
+    let logs = positions.map { members[$0] }.filter { $0.log != nil }
+    let voters = positions.filter { standings[$0] == .voter }
     let applied = try trusted.filter { try $0.log == nil && $0.isIndexed(like: logs) }
     let shown = applied.map(\.appliedIndex) + report.laterMembers.map(\.index)
     let isEndUnknown = mayHaveLostEnd(voters, commit: shown.reduce(committed, max))
-    let sources = try places.map { place in
+    let sources = try positions.map { position in
       var source = RecoverySource(
-        members[place],
-        at: place,
-        isVoter: standings[place] == .voter,
-        fault: faults[place]
+        members[position],
+        at: position,
+        isVoter: standings[position] == .voter,
+        fault: faults[position]
       )
-      if source.method == .database, try !members[place].isIndexed(like: logs) {
-        (source.keptIndex, source.onlyRevision) = (0, members[place].database?.revision)
-        if let fork = try members[place].forkRevision(from: logs) {
+      if source.method == .database, try !members[position].isIndexed(like: logs) {
+        (source.keptIndex, source.onlyRevision) = (0, members[position].database?.revision)
+        if let fork = try members[position].forkRevision(from: logs) {
           source.method = .unusable("it has another history from revision \(fork) on")
         }
       }
-      if let tail = tails[place] {
+      if let tail = tails[position] {
         source.keptIndex = min(source.keptIndex, tail - 1)
-        source.tail = tail...max(tail, members[place].lastEntry.index)
+        source.tail = tail...max(tail, members[position].lastEntry.index)
       }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
       if isEndUnknown { source.lastKnownIndex = last }
@@ -146,7 +147,7 @@ extension Comparison {
   private func mayHaveLostEnd(_ voters: [Int], commit: UInt64) -> Bool {
     let count = grouping.roster.voters.count
     let whole = voters.filter {
-      members[$0].witnesses.report?.mayLackEnd == false && !replacedLogs.contains($0)
+      members[$0].reader.report?.mayLackEnd == false && !replacedLogs.contains($0)
     }
     guard count - whole.count <= count / 2 else { return whole.count < voters.count }
     // Every quorum has one of these WALs. If all lack a committed entry, one was rolled back.
@@ -172,8 +173,8 @@ extension RecoverySource {
     }
   }
 
-  fileprivate init(_ member: ComparedMember, at place: Int, isVoter: Bool, fault: String?) {
-    self.place = place
+  fileprivate init(_ member: ComparedMember, at position: Int, isVoter: Bool, fault: String?) {
+    self.position = position
     lastIndex = max(member.lastEntry.index, member.appliedIndex)
     lostEntryCount = 0
     keptIndex = 0
@@ -197,7 +198,7 @@ extension ComparedMember {
   /// The revision at which it has another row than these members; nil if any of them may agree.
   fileprivate func forkRevision(from logs: [ComparedMember]) throws -> Int64? {
     let forks = try logs.compactMap { member -> Int64? in
-      if case .otherRow(let revision) = try Kinship(member.witnesses, witnesses).witness {
+      if case .otherRow(let revision) = try SourceRelation(member.reader, reader).evidence {
         revision
       } else {
         nil
@@ -209,7 +210,7 @@ extension ComparedMember {
   /// Whether its consistent index refers to these members' WAL; a restore resets the raft index.
   func isIndexed(like logs: [ComparedMember]) throws -> Bool {
     guard log == nil else { return !hasForeignDatabase }
-    return try logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }
+    return try logs.contains { try SourceRelation($0.reader, reader).sharesLog }
   }
 }
 
@@ -225,10 +226,10 @@ extension MembersReport {
   /// Ranks a directory by what it has once it is repaired without a loss.
   ///
   /// - Parameters:
-  ///   - place: Position of the directory.
+  ///   - position: Position of the directory.
   ///   - lastIndex: The last entry of its repaired log.
-  package mutating func noteRepair(of place: Int, upTo lastIndex: UInt64) {
-    guard let rank = sources.firstIndex(where: { $0.place == place }) else { return }
+  package mutating func noteRepair(of position: Int, upTo lastIndex: UInt64) {
+    guard let rank = sources.firstIndex(where: { $0.position == position }) else { return }
     var source = sources[rank]
     let newest = source.keptIndex + source.lostEntryCount
     (source.method, source.lostSeconds, source.onlyRevision) = (.repairedDirectory, nil, nil)
@@ -238,7 +239,7 @@ extension MembersReport {
       source.keptIndex = min(lastIndex, tail.lowerBound - 1)
     }
     source.lostEntryCount = newest - min(newest, source.keptIndex)
-    (sources[rank], members[place].source) = (source, source)
+    (sources[rank], members[position].source) = (source, source)
     sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
   }
 }

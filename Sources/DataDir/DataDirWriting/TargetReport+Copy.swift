@@ -71,7 +71,7 @@ extension ExportedKeys {
   func proof(in history: ClusterHistory) throws -> CopyProof {
     let base = try databasePath.flatMap { path in
       try history.sources.first { $0.layout.database?.path == path }
-        ?? Witnesses(
+        ?? SourceReader(
           try Verifier(history.files, runner: SerialRunner(), progress: history.progress).verify(
             path
           ),

@@ -20,7 +20,7 @@ package struct CutEntries {
   /// The last write to each key, among the WAL entries that can still be read.
   package let lastWrites: [[UInt8]: HashedWrite]
   /// All readable entries at ``path``.
-  package let log: LogWitnesses
+  package let log: HashedLog
 
   /// Reads a `.broken` file; nil if a WAL has its committed entries, or has purged them.
   ///
@@ -28,22 +28,22 @@ package struct CutEntries {
   package static func read(
     _ path: String,
     beside wal: WALReport,
-    with others: LogWitnesses? = nil,
+    with others: HashedLog? = nil,
     on files: any FileSystem
   ) throws(FileError) -> CutEntries? {
     let walk = WALWalk(files, try WALDirectory(fileSystem: files, file: path))
-    let log = try LogWitnesses(walk, progress: SilentProgress())
+    let log = try HashedLog(walk, progress: SilentProgress())
     guard let commit = log.committed.last else { return nil }
     return try find(in: log, at: path, walk, through: commit, beside: wal, with: others)
   }
 
   fileprivate static func find(
-    in log: LogWitnesses,
+    in log: HashedLog,
     at path: String,
     _ walk: WALWalk,
     through commit: UInt64,
     beside wal: WALReport,
-    with others: LogWitnesses?
+    with others: HashedLog?
   ) throws(FileError) -> CutEntries? {
     guard let start = wal.firstIndex, commit >= start else { return nil }
     // If the entry cannot be read, a term that the file has never seen still proves another one.
@@ -79,7 +79,7 @@ package struct CutEntries {
   ///   - served: The newest row of each key that exists.
   ///   - later: The log that has gone on without these entries.
   /// - Returns: The keys, in no order.
-  package func keys(lackedBy served: [UInt64: HashedRow], after later: LogWitnesses) -> [[UInt8]] {
+  package func keys(lackedBy served: [UInt64: HashedRow], after later: HashedLog) -> [[UInt8]] {
     let own = Set(log.writes.filter { indexes.contains($0.index) }.map(\.content))
     let puts = later.writes.filter { $0.index >= indexes.lowerBound && $0.kind == .put }
     let newer = Set(puts.map(\.content)).subtracting(own)
@@ -91,7 +91,7 @@ package struct CutEntries {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Returns the committed entries that this member still shows, and that a WAL lacks.
   ///
   /// A `.broken` file that cannot be read is left out; the report of the member says so.
@@ -101,7 +101,7 @@ extension Witnesses {
   ///   - others: The entries of that WAL; nil to compare only their terms.
   /// - Returns: The entries of each place that has some; none for a stored digest.
   /// - Throws: `FileError` if its own WAL cannot be read.
-  package func cutEntries(beside wal: WALReport, with others: LogWitnesses? = nil)
+  package func cutEntries(beside wal: WALReport, with others: HashedLog? = nil)
     throws(FileError) -> [CutEntries]
   {
     guard report?.origin?.isConnected != false, let own = report?.parts?.wal,

@@ -50,7 +50,7 @@ package struct Divergence: Sendable {
   ///   - replay: What its replay has found.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  package init?(of member: Witnesses, _ replay: Replay) throws {
+  package init?(of member: SourceReader, _ replay: Replay) throws {
     let search = try ForeignRowSearch(member)
     if case let found = search.rowsAtComparedRevisions(), !found.isEmpty {
       (rows, proof) = (found, .comparedRevisions)
@@ -85,11 +85,11 @@ package struct Divergence: Sendable {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Returns whether two undamaged databases differ in both key and value at some revision.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func hasOtherRow(than other: Witnesses) throws -> Bool {
+  package func hasOtherRow(than other: SourceReader) throws -> Bool {
     guard try isSound(), try other.isSound(), case let theirs = try other.rows() else {
       return false
     }
@@ -102,7 +102,7 @@ extension Witnesses {
   }
 }
 
-extension Lineage {
+extension RelatedSources {
   /// Returns the last revision and entry that the member's database and WAL are known to share, if
   /// there are signs of a fork that are too weak for a ``Divergence``; otherwise nil.
   ///
@@ -111,7 +111,7 @@ extension Lineage {
     guard let fork = try own.overlap().possibleFork else { return nil }
     // If the WAL continues a backup, the rows up to that backup's revision are shared.
     let linked = relatives.filter { relative in
-      switch relative.kinship.witness {
+      switch relative.relation.evidence {
       case .sameEntry, .loggedRows: relative.use == .everything
       case .expectedRows: relative.use == .origin(isProven: true)
       case _: false

@@ -5,8 +5,8 @@ internal import SchemaFormat
 
 /// The rows of a database, set against the entries of its WAL.
 struct ForeignRowSearch {
-  private let member: Witnesses
-  private let log: LogWitnesses
+  private let member: SourceReader
+  private let log: HashedLog
   /// The rows that count, with tombstones.
   private let rows: [HashedRow]
   /// The put rows that can be compared with the WAL, and whether each has a matching entry.
@@ -26,7 +26,7 @@ struct ForeignRowSearch {
   private let countMin = 4
   private var applied: UInt64 { member.consistentIndex ?? 0 }
 
-  init(_ member: Witnesses) throws {
+  init(_ member: SourceReader) throws {
     let (log, all) = (try member.log(), try member.rows().rows)
     let contents = Set(log.writes.lazy.map(\.content))
     let updated = Set(log.writes.lazy.filter { $0.kind == .update }.map(\.content.key))
@@ -279,7 +279,7 @@ struct ForeignRowSearch {
       return !made.isConvincing && made.missingCount >= countMin ? (0, 0) : nil
     }
     let isLinked = [applied, max(applied, end)].contains { index in
-      LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isWitness
+      LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isEvidence
     }
     guard isLinked || !ties.isEmpty else {
       // No put has been applied yet, or the damage has taken the rows of a few.
@@ -318,7 +318,7 @@ struct ForeignRowSearch {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   fileprivate func hasError(_ problem: Problem) -> Bool {
     report?.findings.contains { $0.problem == problem && $0.severity == .error } == true
   }

@@ -34,8 +34,8 @@ package struct HistoryTree: Sendable {
   /// The unrelated histories: they share no log entry and no database row.
   package private(set) var roots: [Branch] = []
   private var stops: [Stop] = []
-  /// For each source, its kinship with each earlier one.
-  private var kinships: [[Kinship]] = []
+  /// For each source, its relation to each earlier one.
+  private var relations: [[SourceRelation]] = []
   /// The backups from which the first source is proven to be restored.
   private var origins: Set<Int> = []
 
@@ -43,15 +43,16 @@ package struct HistoryTree: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and entries, for each pair of sources
-  package init?(_ sources: [Witnesses]) throws {
+  package init?(_ sources: [SourceReader]) throws {
     guard sources.count > 1 else { return nil }
-    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
-    for (place, source) in sources.enumerated() {
-      let relative = place == 0 ? nil : lineage.relatives[place - 1]
-      let later = try sources[..<place].dropFirst().map { try Kinship($0, source) }
-      let first = relative?.rivalPath == nil ? relative?.kinship : try Kinship(sources[0], source)
-      if relative?.use == .origin(isProven: true) { origins.insert(place) }
-      kinships.append([first].compactMap { $0 } + later)
+    let related = try RelatedSources(sources[0], Array(sources.dropFirst()))
+    for (position, source) in sources.enumerated() {
+      let relative = position == 0 ? nil : related.relatives[position - 1]
+      let later = try sources[..<position].dropFirst().map { try SourceRelation($0, source) }
+      let first =
+        relative?.rivalPath == nil ? relative?.relation : try SourceRelation(sources[0], source)
+      if relative?.use == .origin(isProven: true) { origins.insert(position) }
+      relations.append([first].compactMap { $0 } + later)
       stops.append(
         Stop(
           path: source.path,
@@ -68,44 +69,50 @@ package struct HistoryTree: Sendable {
 
   /// Returns whether the sources at two paths have forked, or are unrelated.
   package func conflict(_ one: String, _ other: String) -> Bool {
-    let places = stops.indices.filter { [one, other].contains(stops[$0].path) }
-    return places.count == 2 && kinship(places[0], places[1]).isConflict
+    let positions = stops.indices.filter { [one, other].contains(stops[$0].path) }
+    return positions.count == 2 && relation(positions[0], positions[1]).isConflict
   }
 
-  private func kinship(_ one: Int, _ other: Int) -> Kinship {
-    kinships[max(one, other)][min(one, other)]
+  private func relation(_ one: Int, _ other: Int) -> SourceRelation {
+    relations[max(one, other)][min(one, other)]
   }
 
   /// Divides sources into the groups within which a relation leads from each to each.
-  private func groups(of places: [Int], by isLinked: (Kinship) -> Bool) -> [[Int]] {
+  private func groups(of positions: [Int], by isLinked: (SourceRelation) -> Bool) -> [[Int]] {
     var groups: [[Int]] = []
-    for place in places {
-      let linked = groups.indices.filter { groups[$0].contains { isLinked(kinship($0, place)) } }
-      let joined = linked.flatMap { groups[$0] } + [place]
-      for position in linked.reversed() { groups.remove(at: position) }
+    for position in positions {
+      let linked = groups.indices.filter {
+        groups[$0].contains { isLinked(relation($0, position)) }
+      }
+      let joined = linked.flatMap { groups[$0] } + [position]
+      for number in linked.reversed() { groups.remove(at: number) }
       groups.insert(joined.sorted(), at: linked.first ?? groups.count)
     }
     return groups
   }
 
   /// Puts the sources from before the first fork on the trunk, and divides the rest.
-  private func branch(_ places: [Int]) -> Branch {
-    func conflicts(_ place: Int) -> [Kinship] {
-      places.filter { $0 != place }.map { kinship($0, place) }.filter(\.isConflict)
+  private func branch(_ positions: [Int]) -> Branch {
+    func conflicts(_ position: Int) -> [SourceRelation] {
+      positions.filter { $0 != position }.map { relation($0, position) }.filter(\.isConflict)
     }
     var branch = Branch()
-    branch.forkRevision = places.flatMap(conflicts).compactMap(\.sharedRevision).min()
-    var ways = ways(of: places.filter { !conflicts($0).isEmpty }, after: branch.forkRevision ?? 0)
-    for place in places where conflicts(place).isEmpty {
-      let own = ways.indices.filter { ways[$0].contains { kinship($0, place).sharesLog } }
-      if ways.count == 2, own.count == 1, origins.contains(place), ways[1 - own[0]].contains(0) {
+    branch.forkRevision = positions.flatMap(conflicts).compactMap(\.sharedRevision).min()
+    var ways = ways(
+      of: positions.filter { !conflicts($0).isEmpty },
+      after: branch.forkRevision ?? 0
+    )
+    for position in positions where conflicts(position).isEmpty {
+      let own = ways.indices.filter { ways[$0].contains { relation($0, position).sharesLog } }
+      if ways.count == 2, own.count == 1, origins.contains(position), ways[1 - own[0]].contains(0) {
         // One branch has gone on from this backup, and the other was restored from it.
-        branch.stops.append(stops[place])
-        branch.forkRevision = [branch.forkRevision, stops[place].revision].compactMap { $0 }.max()
-      } else if own.count == 1, stops[place].revision ?? .max > branch.forkRevision ?? 0 {
-        ways[own[0]].append(place)
+        branch.stops.append(stops[position])
+        branch.forkRevision = [branch.forkRevision, stops[position].revision].compactMap { $0 }
+          .max()
+      } else if own.count == 1, stops[position].revision ?? .max > branch.forkRevision ?? 0 {
+        ways[own[0]].append(position)
       } else {
-        branch.stops.append(stops[place])
+        branch.stops.append(stops[position])
       }
     }
     branch.stops = branch.stops.ordered {
@@ -116,13 +123,15 @@ package struct HistoryTree: Sendable {
   }
 
   /// Groups the sources that went on together after a fork; one WAL is the strongest sign of that.
-  private func ways(of places: [Int], after fork: Int64) -> [[Int]] {
-    var ways = places.map { [$0] }
-    let links: [(Kinship) -> Bool] = [\.sharesLog, { $0.kind == .same || $0.kind == .forked }]
+  private func ways(of positions: [Int], after fork: Int64) -> [[Int]] {
+    var ways = positions.map { [$0] }
+    let links: [(SourceRelation) -> Bool] = [
+      \.sharesLog, { $0.kind == .same || $0.kind == .forked },
+    ]
     for isLinked in links {
       for later in ways.indices.reversed() {
         let earlier = ways[..<later].firstIndex { way in
-          let all = way.flatMap { one in ways[later].map { kinship(one, $0) } }
+          let all = way.flatMap { one in ways[later].map { relation(one, $0) } }
           return all.contains(where: isLinked)
             && !all.contains { $0.isConflict && $0.sharedRevision ?? 0 <= fork }
         }
@@ -135,11 +144,11 @@ package struct HistoryTree: Sendable {
   }
 }
 
-extension Lineage.Relative {
+extension RelatedSource {
   /// What it can give to the first source, as a clause.
-  fileprivate func help(for own: Witnesses) throws -> String {
+  fileprivate func help(for own: SourceReader) throws -> String {
     if let remark { return remark }
-    if isAdopted {
+    if isAssumed {
       return "it may be of this history: nothing in \(shown(own.path)) can be compared"
     }
     guard use == .everything else { return "\(shown(own.path)) was restored from it" }
@@ -155,17 +164,17 @@ extension HistoryTree {
   /// The tree as lines of text; none is indented by two spaces, which mark a command.
   package var lines: [String] {
     let all = histories
-    return all.enumerated().flatMap { place, root in
+    return all.enumerated().flatMap { position, root in
       (all.count > 1
-        ? ["history \(place + 1) of \(all.count)"]
+        ? ["history \(position + 1) of \(all.count)"]
         : [root.branches.isEmpty ? unforkedText : "one history that forks"])
         + lines(of: root, first: "", then: "")
     } + [emptyText].compactMap { $0 }
   }
 
   private var unforkedText: String {
-    let hasRestore = kinships.joined().contains { kinship in
-      if case .otherEntry = kinship.witness { kinship.kind == .same } else { false }
+    let hasRestore = relations.joined().contains { relation in
+      if case .otherEntry = relation.evidence { relation.kind == .same } else { false }
     }
     return hasRestore
       ? "one history of keys, in which a restore has begun a new WAL" : "one history"
@@ -188,14 +197,14 @@ extension HistoryTree {
   private func lines(of branch: Branch, first: String, then margin: String) -> [String] {
     var lines = branch.stops.map { "* " + $0.text }
     if !branch.branches.isEmpty { lines.append(branch.forkText) }
-    for (place, later) in branch.branches.enumerated() {
-      let isLast = place == branch.branches.count - 1
+    for (position, later) in branch.branches.enumerated() {
+      let isLast = position == branch.branches.count - 1
       lines += self.lines(of: later, first: isLast ? "└─ " : "├─ ", then: isLast ? "   " : "│  ")
     }
     return lines.enumerated().map { ($0 == 0 ? first : margin) + $1 }
   }
 
-  /// Writes the tree, and the kinship of every two sources, as an object.
+  /// Writes the tree, and the relation of every two sources, as an object.
   ///
   /// > Source: verify.md, "JSON form".
   package func write(to writer: inout JSONWriter) {
@@ -203,12 +212,12 @@ extension HistoryTree {
     writer.objects("roots", roots) { writer, root in root.writeFields(to: &writer) }
     let pairs = stops.indices.flatMap { later in (0..<later).map { ($0, later) } }
     writer.objects("pairs", pairs) { writer, pair in
-      let kinship = kinship(pair.0, pair.1)
+      let relation = relation(pair.0, pair.1)
       writer.strings("paths", [stops[pair.0].path, stops[pair.1].path])
-      writer.field("relation", kinship.kind.rawValue)
-      writer.field("sharedRevision", kinship.sharedRevision)
-      writer.field("sharesLog", kinship.sharesLog)
-      writer.field("witness", kinship.witness.text)
+      writer.field("relation", relation.kind.rawValue)
+      writer.field("sharedRevision", relation.sharedRevision)
+      writer.field("sharesLog", relation.sharesLog)
+      writer.field("witness", relation.evidence.text)
     }
     writer.endObject()
   }

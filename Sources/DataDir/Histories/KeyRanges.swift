@@ -28,9 +28,9 @@ struct KeyRanges {
   ///
   /// - Complexity: O(log *n*) in the ranges
   func contains(_ key: RawSpan) -> Bool {
-    let place = bounds.partitioningIndex { $0.first.rawSpan.compare(key) > 0 }
-    guard place > 0 else { return false }
-    guard let end = bounds[place - 1].end else { return true }
+    let position = bounds.partitioningIndex { $0.first.rawSpan.compare(key) > 0 }
+    guard position > 0 else { return false }
+    guard let end = bounds[position - 1].end else { return true }
     return key.compare(end.rawSpan) < 0
   }
 }

@@ -15,7 +15,7 @@ package struct KnownDamage: Sendable {
   /// Whether it was not verified.
   private(set) var isUnknown = false
   /// Whether its tree is sound, and only free pages show writes beyond the end of the log.
-  package private(set) var isOnlyOutrun = false
+  package private(set) var onlyShowsLaterWrites = false
   /// Whether the last meta page leads to no root, so that only an older one can be followed.
   private(set) var isRootLost = false
   /// Whether the tree may be an old one, so that it does not show where the rows begin and end.
@@ -98,14 +98,14 @@ package struct KnownDamage: Sendable {
       isDamaged && errors.allSatisfy { ![nil, EtcdBucket.key.rawValue].contains($0.place.bucket) }
     hasStrays = !isDamaged && report.findings.contains { $0.has(.deletable) }
     let compacted = backend?.scheduledCompactRevision ?? 0
-    let isOutrun = { (finding: Finding) in
+    let showsLaterWrites = { (finding: Finding) in
       finding.problem == .orphanRows && finding.place.page == backend?.newerOrphans.first?.page
         && finding.place.index == nil
         && backend?.lastRowRevision ?? 0 > compacted
         && report.parts?.wal?.term(at: backend?.consistentIndex ?? 0) != nil
     }
     let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
-    hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !isOutrun($0) }
+    hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !showsLaterWrites($0) }
     isRootLost = isDamaged && backend?.consistentIndex == nil
     // The rows after a lost page do not fit those before it either; that is no sign of an old leaf.
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
@@ -114,9 +114,9 @@ package struct KnownDamage: Sendable {
       || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
     isDamaged = isDamaged || isMixed
     hasOldLeaf = errors.contains { $0.problem == .writeLost }
-    isOnlyOutrun =
-      isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
-      && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
+    onlyShowsLaterWrites =
+      isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(showsLaterWrites)
+      && ofRows.allSatisfy(showsLaterWrites) && !hasStrayLeaf
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog)
         || $0.isOne(of: [
@@ -173,13 +173,23 @@ package struct KnownDamage: Sendable {
 
   /// Writes what a report does not show.
   func pack(into packer: inout Packer) {
-    packer.flags(isDamaged, isOnlyOutrun, isRootLost, hidesEnds, isMixed, hasOldLeaf, hasStrays)
+    packer.flags(
+      isDamaged,
+      onlyShowsLaterWrites,
+      isRootLost,
+      hidesEnds,
+      isMixed,
+      hasOldLeaf,
+      hasStrays
+    )
   }
 
   /// Reads that back.
   mutating func unpack(from bytes: inout PackedBytes) throws(PackedBytes.Fault) {
     let flags = try bytes.flags()
-    (isDamaged, isOnlyOutrun, isRootLost, hidesEnds) = (flags[0], flags[1], flags[2], flags[3])
+    (isDamaged, onlyShowsLaterWrites, isRootLost, hidesEnds) = (
+      flags[0], flags[1], flags[2], flags[3]
+    )
     (isMixed, hasOldLeaf, hasStrays) = (flags[4], flags[5], flags[6])
   }
 

@@ -8,11 +8,11 @@ final class KnownRelations: Sendable {
   private final class Identity: Sendable {}
 
   private let identity = Identity()
-  private let known = Mutex<[(other: Identity, relation: Kinship)]>([])
+  private let known = Mutex<[(other: Identity, relation: SourceRelation)]>([])
 
   /// Returns the relation to another source, and compares the two if that has not been done.
-  func relation(to other: KnownRelations, comparing compare: () throws -> Kinship) rethrows
-    -> Kinship
+  func relation(to other: KnownRelations, comparing compare: () throws -> SourceRelation) rethrows
+    -> SourceRelation
   {
     let identity = other.identity
     if let found = known.withLock({ $0.first { $0.other === identity } }) { return found.relation }

@@ -18,14 +18,15 @@ package struct LaterCommits: Sendable {
     fileprivate let applied: UInt64
     fileprivate let last: UInt64
     /// The sources with its entries, the most up to date first.
-    fileprivate let logs: [(entries: LogWitnesses, report: WALReport)]
+    fileprivate let logs: [(entries: HashedLog, report: WALReport)]
 
     /// Describes a database by its revision and consistent index, and the last entry in `sources`.
     ///
     /// - Throws: `FileError` if a WAL cannot be read.
-    package init(revision: Int64, applied: UInt64, last: UInt64, in sources: [Witnesses]) throws {
+    package init(revision: Int64, applied: UInt64, last: UInt64, in sources: [SourceReader]) throws
+    {
       (self.revision, self.applied, self.last) = (revision, applied, max(last, applied))
-      func rank(_ log: LogWitnesses) -> (UInt64, UInt64) {
+      func rank(_ log: HashedLog) -> (UInt64, UInt64) {
         (log.entries.last?.term ?? 0, log.entries.last?.index ?? 0)
       }
       logs = try sources.compactMap { source in
@@ -51,11 +52,11 @@ package struct LaterCommits: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  package init?(in member: Witnesses, after end: End) throws {
+  package init?(in member: SourceReader, after end: End) throws {
     guard let report = member.report, let parts = report.parts, end.last < WALReport.indexBound
     else { return nil }
     var marks = [Self.snapshotIndex(of: parts, hasErrors: report.verdict == .errors, end)]
-    if report.verdict == .errors, try !member.hasForeignDatabase() {
+    if report.verdict == .errors, try !EarlierRestore(member).hasForeignDatabase() {
       rows = try Self.rows(of: member, after: end)
       // An entry makes at most one revision.
       marks.append(end.last + UInt64(Set(rows.map(\.sum.main)).count))
@@ -69,7 +70,7 @@ package struct LaterCommits: Sendable {
   }
 
   /// Whether the files may be those of the cluster before a restore, whose indexes are of another log.
-  private static func isFromBeforeRestore(_ member: Witnesses, _ end: End) throws -> Bool {
+  private static func isFromBeforeRestore(_ member: SourceReader, _ end: End) throws -> Bool {
     let parts = member.report?.parts
     guard parts?.wal?.metadata == nil else { return false }
     let ids = end.logs.compactMap(\.report.metadata?.nodeID)
@@ -103,7 +104,7 @@ package struct LaterCommits: Sendable {
   }
 
   /// Returns the consistent index of a root page that is unreachable or has lost its rows; else 0.
-  private static func rootIndex(of member: Witnesses, _ end: End) throws -> UInt64 {
+  private static func rootIndex(of member: SourceReader, _ end: End) throws -> UInt64 {
     // After a restore, free pages may still have consistent indexes of the old cluster.
     guard end.restorePoint == nil, end.revision - 1 <= end.applied else { return 0 }
     let backend = member.report?.parts?.backend
@@ -117,7 +118,7 @@ package struct LaterCommits: Sendable {
   }
 
   /// Returns the rows that neither the database of `end` has, nor its entries can make.
-  private static func rows(of member: Witnesses, after end: End) throws -> [HashedRow] {
+  private static func rows(of member: SourceReader, after end: End) throws -> [HashedRow] {
     let orphans = member.report?.parts?.backend?.newerOrphans.map(\.page) ?? []
     let all = try member.isDamaged ? member.rows().rows : member.rows(on: orphans)
     let revisions = Set(all.lazy.map(\.sum.main).filter { $0 >= end.revision })

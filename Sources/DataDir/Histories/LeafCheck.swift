@@ -49,15 +49,17 @@ struct LeafCheck {
       }
     }
     guard case let last?? = elements.last else { return }
-    let (bytes, end, place) = (page.bytes, last.value.upperBound, pages(of: last).upperBound)
-    if page.isInline || bytes.rawSpan.isZero(end..<max(end, min((place + 1) * size, bytes.count))) {
+    let (bytes, end, position) = (page.bytes, last.value.upperBound, pages(of: last).upperBound)
+    if page.isInline
+      || bytes.rawSpan.isZero(end..<max(end, min((position + 1) * size, bytes.count)))
+    {
       lastItem = elements.count - 1
       // Values of Kubernetes end with one zero.
       if !bytes.rawSpan.isZero(max(end - 2, 0)..<end) {
         confirmed.insert(blocks(of: last).upperBound)
       }
-    } else if place > 0 {
-      spoiled.insert(place)
+    } else if position > 0 {
+      spoiled.insert(position)
     }
   }
 

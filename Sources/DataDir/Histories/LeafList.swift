@@ -19,10 +19,10 @@ struct LeafList {
   private var seen: Set<UInt64> = []
   /// Pages that were read twice, or whose rows are out of order.
   private var broken: Set<UInt64> = []
-  private var previous = RowWitnesses.start
+  private var previous = HashedRows.start
 
   /// Takes the next row.
-  mutating func take(_ row: HashedRow?, at position: Int, _ place: WitnessPages.Place) {
+  mutating func take(_ row: HashedRow?, at position: Int, _ place: RowPages.Place) {
     guard let row, case let page = place.page ?? 0 else { return }
     defer { previous = row.revision }
     if all.last?.page != page {

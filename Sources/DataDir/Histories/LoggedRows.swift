@@ -30,7 +30,7 @@ struct LoggedRows {
   private static let convincingCount = 4
 
   /// Whether the rows show that the database has applied some of the entries.
-  var isWitness: Bool {
+  var isEvidence: Bool {
     orderedCount > missingCount && (hasChange || missingCount == 0) || isConvincing
   }
   /// Whether they show that even if writes are missing.
@@ -39,31 +39,32 @@ struct LoggedRows {
   /// Compares the rows of a tree with the writes up to its consistent index.
   ///
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ rows: [HashedRow], _ log: LogWitnesses, applied: UInt64, compacted: Int64) {
+  init(_ rows: [HashedRow], _ log: HashedLog, applied: UInt64, compacted: Int64) {
     let writes = log.writes.prefix { $0.index <= applied }
     let contents = Set(rows.lazy.map(\.content))
     let stored = writes.indices.filter {
       writes[$0].kind == .put && contents.contains(writes[$0].content)
     }
-    let places = Dictionary(grouping: stored) { writes[$0].content }
-    lastPosition = rows.lastIndex { places[$0.content] != nil }
+    let positions = Dictionary(grouping: stored) { writes[$0].content }
+    lastPosition = rows.lastIndex { positions[$0.content] != nil }
     // A put that keeps the value or the lease does not show the content of its row.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     let comparable = rows.reversed().lazy.filter {
-      !$0.isTombstone && (places[$0.content] != nil || !updated.contains($0.content.key))
+      !$0.isTombstone && (positions[$0.content] != nil || !updated.contains($0.content.key))
     }
-    hasUnloggedTail = lastPosition != nil && comparable.first.flatMap { places[$0.content] } == nil
-    countOrdered(comparable, places, writes)
+    hasUnloggedTail =
+      lastPosition != nil && comparable.first.flatMap { positions[$0.content] } == nil
+    countOrdered(comparable, positions, writes)
     if !isConvincing || log.runs.count != 1 { unloggedCount = 0 }
     let missing =
       if let run = log.runs.first(where: { $0.contains(applied) }) {
         Self.missingLastPuts(of: writes.drop { $0.index < run.lowerBound }, in: rows)
       } else {
         Self.missingPuts(
-          of: writes.filter { places[$0.content] == nil },
+          of: writes.filter { positions[$0.content] == nil },
           in: rows,
           replacedIn: min(
-            rows.first { places[$0.content] != nil }?.sum.main ?? 0,
+            rows.first { positions[$0.content] != nil }?.sum.main ?? 0,
             compacted
           )..<compacted
         )
@@ -74,7 +75,7 @@ struct LoggedRows {
   /// Matches the rows, the newest first, with ever earlier writes.
   private mutating func countOrdered(
     _ rows: some Sequence<HashedRow>,
-    _ places: [WrittenContent: [Int]],
+    _ positions: [WrittenContent: [Int]],
     _ writes: ArraySlice<HashedWrite>
   ) {
     var (adjacent, end) = (Set<WrittenContent>(), Int.max)
@@ -84,17 +85,17 @@ struct LoggedRows {
       ($0.count + 1, $0.only == $1.only ? $0.only : nil)
     }
     for row in rows where !isConvincing {
-      let all = places[row.content] ?? []
+      let all = positions[row.content] ?? []
       if all.isEmpty { unloggedCount += 1 }
       if all.first ?? .max >= end { (adjacent, end) = ([], .max) }
-      guard let place = all[..<all.partitioningIndex { $0 >= end }].last else { continue }
+      guard let position = all[..<all.partitioningIndex { $0 >= end }].last else { continue }
       adjacent.insert(row.content)
-      (orderedCount, end) = (max(orderedCount, adjacent.count), place)
+      (orderedCount, end) = (max(orderedCount, adjacent.count), position)
       if let key = keys[row.content.key], key.only == nil || row.numbers.version == key.count {
         hasChange = true
       }
       // A client that repeats the value of this row has read it, and expects no older revision.
-      if let expected = writes[place].expectedRevision, expected > 0, expected < row.sum.main {
+      if let expected = writes[position].expectedRevision, expected > 0, expected < row.sum.main {
         (orderedCount, hasChange) = (Self.convincingCount, true)
       }
     }

@@ -68,7 +68,7 @@ struct OldTrees {
     for (page, part) in leaves { parts[page] = part }
     inherited.reserveCapacity(parts.count + branches.count)
     for page in branches.keys.sorted() { summarize(page, depth: 0) }
-    let firstEnd = branches.values.compactMap(\.last?.first).min() ?? RowWitnesses.end
+    let firstEnd = branches.values.compactMap(\.last?.first).min() ?? HashedRows.end
     let later = Set(branches.values.flatMap { $0.dropFirst().map(\.first) })
     for page in order.reversed() {
       guard let part = parts[page], let first = part.first else { continue }
@@ -79,7 +79,7 @@ struct OldTrees {
       level.narrow(to: inherited[page])
       // If any branch shows a page on its left, it is only a part of a tree.
       if first < firstEnd, !later.contains(first) {
-        spans.append(RowSpan(RowWitnesses.start...first, compacted: level.most))
+        spans.append(RowSpan(HashedRows.start...first, compacted: level.most))
       }
       for (child, last, next) in children(of: page) {
         inherited[child, default: level].narrow(to: level)

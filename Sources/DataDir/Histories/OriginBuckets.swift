@@ -32,7 +32,7 @@ package struct OriginBuckets {
   /// Reads the buckets of a backup.
   ///
   /// - Throws: `FileError` if it cannot be read.
-  package init(_ backup: Witnesses) throws {
+  package init(_ backup: SourceReader) throws {
     authRevision = AuthKey.revision(in: try backup.pairs(of: .auth).pairs) ?? 1
     stored = Dictionary(
       uniqueKeysWithValues: try Self.buckets.map {
@@ -55,7 +55,7 @@ package struct OriginBuckets {
   /// Returns how they fit the requests in the member's WAL, and what is left of its database.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func fit(_ member: Witnesses) throws -> Fit {
+  package func fit(_ member: SourceReader) throws -> Fit {
     let log = try member.log()
     var compared: Set<EtcdBucket> = []
     for bucket in Self.buckets where try isComparable(bucket, of: member) {
@@ -89,14 +89,14 @@ package struct OriginBuckets {
   private var isAuthEnabled: Bool { stored[.auth]?.isEmpty == false }
 
   /// Whether the entries up to an index can lead from the backup's auth revision to another one.
-  private func canReach(_ revision: UInt64, at index: UInt64, of log: LogWitnesses) -> Bool {
+  private func canReach(_ revision: UInt64, at index: UInt64, of log: HashedLog) -> Bool {
     guard revision >= authRevision else { return false }
     return index > log.runs.first?.upperBound ?? 0
       || revision - authRevision <= Set(log.authChanges.map(\.index)).count { $0 <= index }
   }
 
   /// Whether a bucket of the member is undamaged, and the WAL has every entry that led to it.
-  private func isComparable(_ bucket: EtcdBucket, of member: Witnesses) throws -> Bool {
+  private func isComparable(_ bucket: EtcdBucket, of member: SourceReader) throws -> Bool {
     let hasError = member.report?.findings.contains {
       $0.severity == .error && $0.place.bucket == bucket.rawValue
     }
@@ -105,19 +105,19 @@ package struct OriginBuckets {
       && member.consistentIndex ?? .max <= member.log().runs.first?.upperBound ?? 0
   }
 
-  private func changedKeys(in bucket: EtcdBucket, _ log: LogWitnesses) -> Set<[UInt8]> {
+  private func changedKeys(in bucket: EtcdBucket, _ log: HashedLog) -> Set<[UInt8]> {
     guard bucket == .lease else {
       return Set(log.authChanges.filter { $0.bucket == bucket }.compactMap(\.name))
     }
     return Set((log.grants.map(\.lease) + revoked(in: log)).map(\.bigEndianBytes))
   }
 
-  private func revoked(in log: LogWitnesses) -> [Int64] {
+  private func revoked(in log: HashedLog) -> [Int64] {
     log.writes.filter { $0.kind == .revocation }.map(\.lease)
   }
 
   /// Whether the lease of each put exists, or the member is known to have lacked it, too.
-  private func fitsLeases(of log: LogWitnesses, areCompared: Bool) -> Bool {
+  private func fitsLeases(of log: HashedLog, areCompared: Bool) -> Bool {
     let end = log.runs.first?.upperBound ?? 0
     let used = Set(log.writes.lazy.filter { $0.kind == .put && $0.index <= end }.map(\.lease))
     let unknown = used.subtracting(log.grants.map(\.lease) + [0])
@@ -126,7 +126,7 @@ package struct OriginBuckets {
   }
 
   /// Whether auth can have been on at the WAL's first login.
-  private func allowsLogins(of log: LogWitnesses) -> Bool {
+  private func allowsLogins(of log: HashedLog) -> Bool {
     guard !isAuthEnabled, let login = log.firstLoginIndex else { return true }
     return log.authChanges.contains { $0.bucket == .auth && $0.index < login }
   }

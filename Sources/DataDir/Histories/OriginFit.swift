@@ -60,7 +60,7 @@ package struct OriginFit: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and writes
-  package init?(_ database: Witnesses, under member: Witnesses) throws {
+  package init?(_ database: SourceReader, under member: SourceReader) throws {
     let log = try member.log()
     guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1,
       try database.isSound(), case let revision = try database.revision(), revision < .max / 2
@@ -147,7 +147,7 @@ package struct OriginFit: Sendable {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// The compact revision of a damaged database whose WAL has no compaction; otherwise nil.
   ///
   /// That revision comes from the restore: either from the backup, or from `--mark-compacted`.

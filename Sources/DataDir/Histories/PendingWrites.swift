@@ -73,7 +73,7 @@ package struct PendingWrites {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Returns the hashes of the stored keys that some entries delete by a range or with a lease.
   ///
   /// - Throws: `FileError` if a file cannot be read.

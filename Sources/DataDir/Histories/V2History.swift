@@ -31,17 +31,17 @@ package struct V2History: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests
-  package init(of lineage: Lineage, through index: UInt64) throws {
-    let all = lineage.logs
-    isUsed = try lineage.usesV2()
-    let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [lineage.own]
+  package init(of related: RelatedSources, through index: UInt64) throws {
+    let all = related.logs
+    isUsed = try related.usesV2()
+    let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [related.own]
     var applied: UInt64 = 0
     for source in sources {
       if let found = try source.v2Snapshot(upTo: index), found.index > applied {
         (snapshot, applied) = found
       }
     }
-    let minor = lineage.own.report?.facts.minor ?? 5
+    let minor = related.own.report?.facts.minor ?? 5
     snapshot.rules.updatesDirectories = minor < 5
     isUnknown = try !isUsed && index > 0 && minor < 6 && !all.contains { try $0.showsV2Use() }
     guard isUsed, applied < index else { return }
@@ -50,8 +50,8 @@ package struct V2History: Sendable {
       let log = try source.log()
       // The member's own entries count unless a later leader has overwritten them.
       let end =
-        try source === lineage.own
-        ? lineage.firstOverwrittenIndex() ?? .max
+        try source === related.own
+        ? related.firstOverwrittenIndex() ?? .max
         : max(log.committed.upperBound, (source.consistentIndex ?? 0) &+ 1)
       let runs = log.runs.flatMap { $0.subtracting([end ... .max]) }.merged()
       try source.forEachEntry(from: applied) { entry, data in
@@ -70,7 +70,7 @@ package struct V2History: Sendable {
   }
 }
 
-extension Lineage {
+extension RelatedSources {
   /// Returns whether any file shows that a client has written with the v2 API.
   ///
   /// - Throws: `FileError` if a file cannot be read.
@@ -91,7 +91,7 @@ extension EntryPayload {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Returns whether a snapshot file or an entry shows that a client has written with the v2 API.
   ///
   /// A health check reads through the WAL (`QGET`), also if no client uses that API.

@@ -6,7 +6,7 @@ package struct WideDeletions {
   private let leases: Set<Int64>
 
   /// Collects those of the selected entries; nil if there are none.
-  package init?(of log: LogWitnesses, at isSelected: (_ index: UInt64) -> Bool) {
+  package init?(of log: HashedLog, at isSelected: (_ index: UInt64) -> Bool) {
     ranges = KeyRanges(log.ranges.filter { isSelected($0.index) }.map(\.keys))
     let revocations = log.writes.filter { $0.kind == .revocation && isSelected($0.index) }
     leases = Set(revocations.map(\.lease)).subtracting([0])

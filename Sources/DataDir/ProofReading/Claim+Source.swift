@@ -12,7 +12,7 @@ extension Claim {
   ///   - facts: What was read of it.
   ///   - findings: What the WAL of another source shows to be wrong in its database.
   package mutating func begin(
-    with source: Witnesses,
+    with source: SourceReader,
     _ facts: SourceFacts,
     findings: [Finding] = []
   ) {

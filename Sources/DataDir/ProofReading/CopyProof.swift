@@ -21,11 +21,11 @@ package struct CopyProof {
   ///   - last: The last entry that the copy has applied.
   ///   - sources: The verified paths; the first is the one that is copied.
   /// - Throws: `FileError` if a file cannot be read.
-  package init(of base: Witnesses?, through last: UInt64, in sources: [Witnesses]) throws {
+  package init(of base: SourceReader?, through last: UInt64, in sources: [SourceReader]) throws {
     let all = sources + [base].compactMap { base in sources.contains { $0 === base } ? nil : base }
     var facts = try all.map(SourceFacts.init)
-    for place in facts.indices where place == 0 || place >= sources.count {
-      (facts[place].isOwn, facts[place].isDiscarded) = (true, true)
+    for position in facts.indices where position == 0 || position >= sources.count {
+      (facts[position].isOwn, facts[position].isDiscarded) = (true, true)
     }
     // A single file lacks the later writes of its member anyway, whatever its free pages show.
     if !facts[0].isDirectory {
@@ -35,8 +35,8 @@ package struct CopyProof {
       facts[0].database?.looseRevision = 0
     }
     var claim = Claim(RepairResult(consistentIndex: 0, lastIndex: last))
-    if let place = all.firstIndex(where: { $0 === base }) {
-      claim.begin(with: all[place], facts[place])
+    if let position = all.firstIndex(where: { $0 === base }) {
+      claim.begin(with: all[position], facts[position])
     }
     if claim.start.index == 0, claim.start.rows.isEmpty, last > 0 { claim.base = .empty }
     claim.takeStartAsResult()

@@ -25,7 +25,7 @@ extension DatabaseFacts {
   ]
 
   /// Reads the database of a path that was verified; nil if nothing of it can be read.
-  init?(_ source: Witnesses) throws {
+  init?(_ source: SourceReader) throws {
     guard let report = source.report, let path = source.layout.database?.path else { return nil }
     let (found, backend, damage) = (try source.rows(), report.parts?.backend, source.damage)
     guard backend != nil || source.consistentIndex != nil || !found.rows.isEmpty else { return nil }
@@ -56,7 +56,7 @@ extension DatabaseFacts {
     for finding in report.rootFindings { note(finding) }
     // At a restart, etcd may have applied entries to a well-formed tree that lacked these rows.
     let starts = report.parts?.wal?.termRuns.filter { $0.term > 1 }.dropFirst() ?? []
-    if isReadable, !faults.isEmpty, !damage.isOnlyOutrun,
+    if isReadable, !faults.isEmpty, !damage.onlyShowsLaterWrites,
       starts.contains(where: { $0.firstIndex <= index ?? 0 })
     {
       contradiction = contradiction ?? .writeLost
@@ -71,7 +71,7 @@ extension DatabaseFacts {
     }
     // The free pages of a backup were copied while its member went on writing.
     guard report.kind != .backup, let backend else { return }
-    (freeRoots, looseRevision) = (backend.freeRoots, try source.looseRevisions().max() ?? 0)
+    (freeRoots, looseRevision) = (backend.freeRoots, try LooseRevisions(source).all().max() ?? 0)
     guard !damage.isDamaged else { return }
     laterRows = try source.rows(on: backend.newerOrphans.map(\.page))
       .filter { [revision] in $0.sum.main > revision }.sorted { $0.revision < $1.revision }

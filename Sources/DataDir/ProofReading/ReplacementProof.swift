@@ -13,7 +13,7 @@ package struct ReplacementProof {
   /// What the running members have said, and their database.
   package struct Others {
     /// A backup of one of them.
-    let backup: Witnesses
+    let backup: SourceReader
     let appliedIndex: UInt64
     let quorum: Claim.RunningQuorum
 
@@ -24,7 +24,7 @@ package struct ReplacementProof {
     ///   - appliedIndex: The last entry that it had applied before the backup.
     ///   - term: Its term.
     ///   - mayBeForced: Whether `--force-new-cluster` may have dropped the member.
-    package init(_ backup: Witnesses, appliedIndex: UInt64, term: UInt64, mayBeForced: Bool) {
+    package init(_ backup: SourceReader, appliedIndex: UInt64, term: UInt64, mayBeForced: Bool) {
       (self.backup, self.appliedIndex) = (backup, appliedIndex)
       quorum = Claim.RunningQuorum(term: term, mayBeForced: mayBeForced)
     }
@@ -46,7 +46,7 @@ package struct ReplacementProof {
   /// Checks the files of a member against the others.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package init(of member: Witnesses, by others: Others) throws {
+  package init(of member: SourceReader, by others: Others) throws {
     var (own, base) = (try SourceFacts(member), try SourceFacts(others.backup))
     (own.isOwn, own.isDiscarded) = (true, true)
     // Not every entry moves the consistent index.
@@ -76,7 +76,8 @@ package struct ReplacementProof {
   }
 
   /// Returns the keys that have some hashes.
-  private static func keys(_ hashes: Set<UInt64>, in source: Witnesses) throws -> [UInt64: [UInt8]]
+  private static func keys(_ hashes: Set<UInt64>, in source: SourceReader) throws -> [UInt64:
+    [UInt8]]
   {
     guard !hashes.isEmpty else { return [:] }
     var keys: [UInt64: [UInt8]] = [:]

@@ -15,7 +15,7 @@ extension SourceFacts {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in its bytes, unless its rows and entries were read before
-  package init(_ source: Witnesses) throws {
+  package init(_ source: SourceReader) throws {
     self.init(path: source.path)
     guard let report = source.report, let parts = report.parts else { return }
     (isDirectory, isRunning) = (report.kind == .dataDir, report.isRunning)
@@ -37,7 +37,7 @@ extension SourceFacts {
   package init(segment path: String, on files: any FileSystem) throws {
     self.init(path: path)
     let directory = try WALDirectory(fileSystem: files, file: path)
-    let entries = try LogWitnesses(WALWalk(files, directory), progress: SilentProgress())
+    let entries = try HashedLog(WALWalk(files, directory), progress: SilentProgress())
     var found = LogFacts(entries, at: path)
     (found.commit, found.lastIndex) = (
       entries.committed.last ?? 0, entries.entries.last?.index ?? 0
@@ -80,7 +80,7 @@ extension DirectoryParts {
 
 extension LogFacts {
   /// Reads the WAL of a path; nil if it has no segment.
-  fileprivate init?(_ source: Witnesses) throws {
+  fileprivate init?(_ source: SourceReader) throws {
     guard let report = source.report, let wal = report.parts?.wal, let last = wal.segments.last
     else { return nil }
     let log = try source.log()
@@ -112,7 +112,7 @@ extension LogFacts {
     reader = { try source.forEachEntry(from: $0, $1) }
   }
 
-  fileprivate init(_ log: LogWitnesses, at path: String) {
+  fileprivate init(_ log: HashedLog, at path: String) {
     self.init(path: path)
     (entries, writes, runs, isFounding) = (log.entries, log.writes, log.runs, log.isFounding)
     (restoreIndex, droppedByForce) = (log.restoreIndex, log.droppedByForce)

@@ -12,7 +12,7 @@ internal import SchemaFormat
 /// such a backup, the check is almost as strict as with a WAL that starts at index 1.
 package struct BaseBackup: Sendable {
   /// Its rows.
-  let source: Witnesses
+  let source: SourceReader
   /// Its database, with the path of the backup as its name.
   let file: DataDirLayout.Part
   /// Its consistent index.
@@ -24,13 +24,13 @@ package struct BaseBackup: Sendable {
   /// the two databases are compared.
   ///
   /// - Throws: `FileError` if a source cannot be read.
-  package init?(_ lineage: Lineage) throws {
-    let own = lineage.own
+  package init?(_ related: RelatedSources) throws {
+    let own = related.own
     guard !own.isFar, let report = own.report, let wal = report.parts?.wal,
       !wal.beginsWithoutDatabase, let first = wal.firstIndex, let applied = own.consistentIndex
     else { return nil }
-    let sound = try lineage.withoutUnproven().relatives.filter {
-      $0.use == .everything && !$0.isAdopted && $0.source.report?.verdict != .errors
+    let sound = try related.withoutUnproven().relatives.filter {
+      $0.use == .everything && !$0.isAssumed && $0.source.report?.verdict != .errors
     }.map(\.source)
     let hasPeer = sound.contains {
       $0.layout.kind == .dataDir && $0.report?.facts.memberID != report.facts.memberID
@@ -66,7 +66,7 @@ package struct BaseBackup: Sendable {
   ///
   /// Its leases and users may then belong to the other branch. The signs are a new term (rollback)
   /// or a membership change (`--force-new-cluster`).
-  func mayBeOfOtherBranch(than member: Witnesses) throws -> Bool {
+  func mayBeOfOtherBranch(than member: SourceReader) throws -> Bool {
     let log = try member.log()
     let last = try source.rows().rows.last { $0.isReached && !$0.isTombstone }
     guard let put = log.writes.first(where: { $0.content == last?.content }) else { return true }
@@ -81,7 +81,8 @@ package struct BaseBackup: Sendable {
   /// - Returns: The write of each such key, by its hash; nil if the WAL lacks an entry.
   /// - Throws: ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows of both databases
-  func writes(lostBy member: Witnesses, on files: any FileSystem, progress: any ProgressSink) throws
+  func writes(lostBy member: SourceReader, on files: any FileSystem, progress: any ProgressSink)
+    throws
     -> [UInt64: LastWrite]?
   {
     let applied = member.consistentIndex ?? 0
@@ -117,11 +118,11 @@ package struct BaseBackup: Sendable {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Whether a backup may contain alarm or auth changes from after its consistent index.
   ///
   /// Up to 3.4, an alarm or a change of auth may leave the consistent index as it is.
-  fileprivate func mayBeAhead(in log: LogWitnesses) -> Bool {
+  fileprivate func mayBeAhead(in log: HashedLog) -> Bool {
     guard report?.parts?.backend?.term == nil, let index = consistentIndex else { return false }
     let nextWrite = log.writes.first { $0.index > index }?.index ?? .max
     return log.alarms.contains { $0.index > index }

@@ -9,14 +9,14 @@ extension ReplayAudit {
   /// Compares a member with a backup, and opens it again if that has found damage.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func compare(_ member: Witnesses, with backup: BaseBackup?) throws -> (
-    member: Witnesses, report: TargetReport
+  package func compare(_ member: SourceReader, with backup: BaseBackup?) throws -> (
+    member: SourceReader, report: TargetReport
   ) {
     guard var report = member.report else { preconditionFailure("\(member.path) is not verified") }
     let count = report.findings.count
     try compare(&report, with: backup)
     guard report.findings.count > count else { return (member, report) }
-    let damaged = try Witnesses(report, on: files, runner: member.runner, progress: progress)
+    let damaged = try SourceReader(report, on: files, runner: member.runner, progress: progress)
     return (damaged ?? member, report)
   }
 
@@ -56,7 +56,7 @@ extension ReplayAudit {
         return giveUp("the backup's consistent index is off by one")
       }
     }
-    guard let member = try Witnesses(report, on: files, progress: progress) else { return }
+    guard let member = try SourceReader(report, on: files, progress: progress) else { return }
     do {
       guard let found = try findings(of: member, replay, from: backup) else {
         return giveUp("the WAL lacks some of these entries")
@@ -78,7 +78,7 @@ extension ReplayAudit {
   ///
   /// One different outcome shifts all later revisions, so this compares keys instead of rows. The
   /// result is nil if the WAL lacks an entry.
-  private func findings(of member: Witnesses, _ replay: ReplayReport, from backup: BaseBackup)
+  private func findings(of member: SourceReader, _ replay: ReplayReport, from backup: BaseBackup)
     throws -> [Finding]?
   {
     let (file, bucket) = (member.layout.database?.name, EtcdBucket.key.rawValue)
@@ -86,8 +86,8 @@ extension ReplayAudit {
     guard let lost = try backup.writes(lostBy: member, on: files, progress: progress) else {
       return nil
     }
-    let names = try Lineage(member, []).keys(Set(lost.keys))
-      .merging(Lineage(backup.source, []).keys(Set(lost.keys))) { $1 }
+    let names = try SourceLookup(RelatedSources(member, [])).keys(Set(lost.keys))
+      .merging(SourceLookup(RelatedSources(backup.source, [])).keys(Set(lost.keys))) { $1 }
     var collector = FindingCollector()
     let ordered = lost.sorted { ($0.value.revision, $0.key) < ($1.value.revision, $1.key) }
     for (key, write) in ordered {

@@ -60,25 +60,25 @@ package struct ReplayAudit<Runner: WorkRunner> {
   /// Without the split, a matching WAL would make us trust the rows of a foreign database.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func parts(of whole: Witnesses, beside own: Witnesses) throws -> [Witnesses] {
+  package func parts(of whole: SourceReader, beside own: SourceReader) throws -> [SourceReader] {
     // A database without the restored keys has nothing that the WAL lacks.
     if whole.damage.lacksRestoredData, !whole.isFar, let log = whole.layout.wal?.path {
       return try parts(at: [log], of: whole)
     }
     // Do not split if both members have such rows: the whole cluster may be serving them.
     guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
-      try whole.hasForeignDatabase()
+      try EarlierRestore(whole).hasForeignDatabase()
         || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
       let log = whole.layout.wal?.path, let database = whole.layout.database?.path
     else { return [whole] }
     return try parts(at: [log, database], of: whole)
   }
 
-  private func parts(at paths: [String], of whole: Witnesses) throws -> [Witnesses] {
+  private func parts(at paths: [String], of whole: SourceReader) throws -> [SourceReader] {
     try paths.compactMap { path in
       var part = try verify(path).report
       part.facts.memberID = whole.report?.facts.memberID
-      return try Witnesses(part, on: files, runner: whole.runner, progress: progress)
+      return try SourceReader(part, on: files, runner: whole.runner, progress: progress)
     }
   }
 
@@ -158,7 +158,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
         replay.differences.filter { $0.kind == .extra }.compactMap(\.revision?.revision)
       )
     }
-    guard let member = try Witnesses(report, on: files, progress: progress),
+    guard let member = try SourceReader(report, on: files, progress: progress),
       let found = try Divergence(of: member, known)
     else { return (nil, []) }
     return (found.proof, [found.finding(in: member.layout.database?.name)])
@@ -167,7 +167,8 @@ package struct ReplayAudit<Runner: WorkRunner> {
   /// C2: after a row that an entry of the log has made, all rows are from that log.
   private func findingsOfLaterRows(_ report: TargetReport) throws -> [Finding] {
     guard report.verdict != .errors,
-      let rows = try Witnesses(report, on: files, progress: progress)?.rowsAfterLog(),
+      let rows = try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+        .rowsAfterLog(),
       rows.count > 1, let first = rows.first
     else { return [] }
     return [
@@ -196,9 +197,10 @@ package struct ReplayAudit<Runner: WorkRunner> {
         || (report.findings + replayed).contains(where: {
           $0.severity == .error || $0.problem == .databaseForeign
         }),
-      try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore(
-        lacksWrites: replayed.contains { $0.problem == .writeLost }
-      ) == true
+      try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+        .isOlderThanRestore(
+          lacksWrites: replayed.contains { $0.problem == .writeLost }
+        ) == true
     else { return nil }
     return Finding(
       .databaseUnrestored,
@@ -213,7 +215,8 @@ package struct ReplayAudit<Runner: WorkRunner> {
     // An entry makes at most one revision, so most restored members need no second look.
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
       let index = backend.consistentIndex, index > start, backend.revision - 1 <= index - start,
-      try Witnesses(report, on: files, progress: progress)?.lacksRestoredData() == true
+      try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+        .lacksRestoredData() == true
     else { return [] }
     return [
       Finding(
@@ -233,9 +236,9 @@ package struct ReplayAudit<Runner: WorkRunner> {
     guard let backend = report.parts?.backend, let first = backend.newerOrphans.first,
       let wal = report.parts?.wal, !backend.mayHaveRowsOfSender(wal),
       errors.allSatisfy({ $0.problem == .orphanRows }),
-      let witnesses = try Witnesses(report, on: files, progress: progress)
+      let reader = try SourceReader(report, on: files, progress: progress)
     else { return [] }
-    let rows = try witnesses.unexplainedRows(on: backend.newerOrphans.map(\.page))
+    let rows = try reader.unexplainedRows(on: backend.newerOrphans.map(\.page))
     let index = rows.compactMap(\.index).min()
     guard let last = rows.map(\.revision).max(), errors.isEmpty || index != nil else { return [] }
     let bucket = EtcdBucket.key.rawValue

@@ -125,6 +125,7 @@ struct PageMap {
       run.count == 1 ? "\(run.lowerBound)" : "\(run.lowerBound)…\(run.upperBound - 1)"
     }
     let more = damaged.count > names.count ? " and more" : ""
-    return "\(text) Damaged: \(names.joined(separator: ", "))\(more)."
+    let noun = damaged.count == 1 && damaged[0].count == 1 ? "page" : "pages"
+    return "\(text) The damage is in \(noun) \(names.joined(separator: ", "))\(more)."
   }
 }

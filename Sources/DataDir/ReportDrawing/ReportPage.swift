@@ -198,7 +198,8 @@ package struct ReportPage {
   /// Returns the values for ``rowNames``.
   private func column(_ report: TargetReport) -> [String?] {
     let facts = report.facts
-    let standing = comparison?.members.first { $0.path == report.path }?.standing.word
+    let member = comparison?.members.first { $0.path == report.path }
+    let standing = member.map { $0.standing.text ?? $0.standing.word }
     var cells = [facts.memberName, facts.memberID, standing, facts.clusterID, facts.etcdVersion]
     for number in [facts.term, facts.walLastIndex, facts.commit, facts.consistentIndex] {
       cells.append(number?.description)

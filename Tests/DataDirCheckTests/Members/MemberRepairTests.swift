@@ -71,7 +71,7 @@ struct MemberRepairTests {
     let (disk, runner) = (InMemoryFileSystem(files), SerialRunner())
     let reports = try ["m1", "m2", "m3"].map { try Verifier(disk, runner: runner).verify($0) }
     let comparison = try MemberComparer(disk).compare(
-      reports.compactMap { try Witnesses($0, on: disk, progress: SilentProgress()) }
+      reports.compactMap { try SourceReader($0, on: disk, progress: SilentProgress()) }
     )
     let best = try #require(comparison?.sources.first)
     #expect(best.keptIndex == 12 && best.lostEntryCount == 3)

@@ -79,7 +79,7 @@ struct MembersRecipeTests {
     }
     directories[2].image.rollBack(to: 10)
     let report = try compared(directories)
-    let source = try #require(report.sources.first { $0.place == 2 })
+    let source = try #require(report.sources.first { $0.position == 2 })
     #expect(source.lostEntryCount == 2)
     // The last renewal in the log of member 3 is entry 9.
     #expect(source.lostSeconds == 30)

@@ -22,8 +22,8 @@ struct KeyHistoryTests {
     var rows = try RowStream(BoltBrowser(opening: base + "member/snap/db", in: fileSystem))
     let directory = try WALDirectory(fileSystem: fileSystem, path: base + "member/wal")
     let layout = try DataDirLayout(base + "member", on: fileSystem)
-    let witnesses = try Witnesses(layout, on: fileSystem, progress: SilentProgress())
-    let log = (LogEntries(directory, in: fileSystem), witnesses)
+    let reader = try SourceReader(layout, on: fileSystem, progress: SilentProgress())
+    let log = (LogEntries(directory, in: fileSystem), reader)
     return try HistoryQuery(interval).run(on: &rows, log, progress: SilentProgress())
   }
 

@@ -44,7 +44,7 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
     let layout = try DataDirLayout(path, walDirectory: folder, on: frozenFiles)
     return (
       entries,
-      try Witnesses(layout, on: frozenFiles, runner: ThreadRunner(), progress: output.progress)
+      try SourceReader(layout, on: frozenFiles, runner: ThreadRunner(), progress: output.progress)
     )
   }
   let query = HistoryQuery(

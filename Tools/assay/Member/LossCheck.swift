@@ -54,7 +54,7 @@ final class LossCheck {
     -> [String]
   {
     guard let report = old.report, report.parts?.backend != nil || report.parts?.wal != nil,
-      let own = try witnesses(report, on: SectorSkippingFileSystem(old.directory.files))
+      let own = try reader(report, on: SectorSkippingFileSystem(old.directory.files))
     else { return ["\(name) has no database or WAL to compare with the others"] }
     let title = other.member.title
     let proof = try ReplacementProof(of: own, by: try backup(of: other, mayBeForced: mayBeForced))
@@ -86,8 +86,8 @@ final class LossCheck {
     return lines
   }
 
-  private func witnesses(_ report: TargetReport, on files: any FileSystem) throws -> Witnesses? {
-    try Witnesses(report, on: files, runner: ThreadRunner(), progress: cluster.host.progress)
+  private func reader(_ report: TargetReport, on files: any FileSystem) throws -> SourceReader? {
+    try SourceReader(report, on: files, runner: ThreadRunner(), progress: cluster.host.progress)
   }
 
   private func backup(of other: RunningMember, mayBeForced: Bool) throws -> ReplacementProof.Others
@@ -100,7 +100,7 @@ final class LossCheck {
     let files = OneFile(file: try host.backup(from: other.url, size: status.dbSize))
     let report = try Verifier(files, runner: ThreadRunner(), progress: host.progress)
       .verify(OneFile.path)
-    guard let backup = try witnesses(report, on: files) else {
+    guard let backup = try reader(report, on: files) else {
       throw Refusal(reason: "the snapshot of \(other.member.title) is no database")
     }
     return ReplacementProof.Others(

@@ -34,7 +34,13 @@ struct VerifyMetrics {
     // A series must not appear twice, also if a path is named twice.
     var labels = Set<String>()
     let targets = targets.filter { labels.insert($0.namedPath).inserted }
-    if !targets.isEmpty { text.begin("assay_verify_findings", "Number of findings.", "gauge") }
+    if !targets.isEmpty {
+      text.begin(
+        "assay_verify_findings",
+        "Number of findings, without their consequences.",
+        "gauge"
+      )
+    }
     for target in targets {
       for severity in [Verification.Issue.Level.error, .warning, .notice] {
         text.line(

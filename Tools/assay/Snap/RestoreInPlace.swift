@@ -44,7 +44,7 @@ extension Output {
     }
     // A restore must also replace files that cannot be read.
     let found = Result {
-      let old = try Witnesses(member, on: userFiles, progress: SilentProgress())
+      let old = try SourceReader(member, on: userFiles, progress: SilentProgress())
       return (auth: try old.pairs(of: .auth).pairs, users: try old.pairs(of: .authUsers).pairs)
     }
     guard case .success(let old) = found else { return }

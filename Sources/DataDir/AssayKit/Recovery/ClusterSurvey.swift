@@ -39,18 +39,20 @@ struct ClusterSurvey {
     seats = seating.seats
     unplaced = seating.unplaced
     var oldLogs = ReplacedLogs()
-    for place in seats.indices {
-      seats[place].condition = try condition(of: seats[place], &oldLogs)
+    for position in seats.indices {
+      seats[position].condition = try condition(of: seats[position], &oldLogs)
     }
-    for place in seats.indices where isOutdated(seats[place]) { seats[place].condition = .lost }
+    for position in seats.indices where isOutdated(seats[position]) {
+      seats[position].condition = .lost
+    }
     // Undo an assignment by elimination if the database may belong to a removed member.
-    for place in seats.indices where seats[place].isLeftOver {
-      guard let path = seats[place].site?.path, outage.repairs.ownerless.contains(path),
-        seats[place].isLost
+    for position in seats.indices where seats[position].isLeftOver {
+      guard let path = seats[position].site?.path, outage.repairs.ownerless.contains(path),
+        seats[position].isLost
       else { continue }
       unplaced.append(path)
-      seats[place] = Seat(
-        record: seats[place].record,
+      seats[position] = Seat(
+        record: seats[position].record,
         condition: outage.setting.areOthersLost ? .lost : .unnamed
       )
     }
@@ -154,43 +156,44 @@ struct ClusterSurvey {
     outage.repairs.keep(offer)
     guard offer.grade == .whole else { return .lost }
     if let compared, voters.count > 1,
-      comparison?.keepsConfirmedEntries(compared.place, upTo: last) == false
+      comparison?.keepsConfirmedEntries(compared.position, upTo: last) == false
     {
       return .lost
     }
-    if let compared { comparison?.noteRepair(of: compared.place, upTo: last) }
+    if let compared { comparison?.noteRepair(of: compared.position, upTo: last) }
     if seats.count > 1 { try oldLogs.note(offer.plan, outage.setting) }
     return .repairable(offer)
   }
 
   /// Returns the positions in the comparison of some members.
-  private func places(_ seats: [Seat]) -> [Int] {
-    seats.compactMap { $0.site.flatMap(outage.compared)?.place }
+  private func positions(_ seats: [Seat]) -> [Int] {
+    seats.compactMap { $0.site.flatMap(outage.compared)?.position }
   }
 
   /// Whether a member has every committed entry, once it is repaired.
   func isComplete(_ seat: Seat) -> Bool {
-    guard let comparison, let place = places([seat]).first else { return true }
+    guard let comparison, let position = positions([seat]).first else { return true }
     // A damaged member may have lost entries that only a backup still shows.
     let isDamaged = seats.contains {
       $0.site.map { $0.needsRepair || $0.report.verdict == .errors } == true
     }
-    let backup = comparison.laterBackup.flatMap { $0.isProven && isDamaged ? $0.place : nil }
+    let backup = comparison.laterBackup.flatMap { $0.isProven && isDamaged ? $0.position : nil }
     // Running members are read one after the other, so under load the first always seems to lag.
     let commit = seat.isRunning ? comparison.committedIndexAtRest : comparison.committedIndex
-    let kept = comparison.members[place].source?.keptIndex ?? 0
+    let kept = comparison.members[position].source?.keptIndex ?? 0
     return kept >= max(commit, backup.map { comparison.members[$0].lastIndex } ?? 0)
   }
 
   /// Whether a member must not start, because its old member list would let it lead a second cluster.
   private func isOutdated(_ seat: Seat) -> Bool {
-    guard let comparison, seat.goesOn, !isComplete(seat), let place = places([seat]).first else {
+    guard let comparison, seat.goesOn, !isComplete(seat), let position = positions([seat]).first
+    else {
       return false
     }
     let removed = comparison.members.indices.filter { comparison.members[$0].standing == .removed }
-    let behind = places(seats.filter { !isComplete($0) }) + removed
-    return comparison.electorate.hasOldList(place)
-      && comparison.electorate.votes(for: place, among: behind) != nil
+    let behind = positions(seats.filter { !isComplete($0) }) + removed
+    return comparison.electorate.hasOldList(position)
+      && comparison.electorate.votes(for: position, among: behind) != nil
   }
 
   // MARK: Quorum
@@ -208,7 +211,7 @@ struct ClusterSurvey {
     }
     let reached =
       seats.filter(\.goesOn).compactMap { seat in
-        places([seat]).first.flatMap { comparison.members[$0].source?.keptIndex }
+        positions([seat]).first.flatMap { comparison.members[$0].source?.keptIndex }
       }.max() ?? 0
     let unused = sites.flatMap(\.report.findings).filter {
       $0.problem == .laterDatabase && $0.severity == .error
@@ -226,12 +229,12 @@ struct ClusterSurvey {
       return true
     }
     let (electorate, going) = (comparison.electorate, seats.filter(\.goesOn))
-    let behind = places(going.filter { $0.isVoter && !isComplete($0) })
+    let behind = positions(going.filter { $0.isVoter && !isComplete($0) })
     guard voters.count == 1 || !electorate.canElect(among: behind) else { return false }
     // After a kill, a WAL may have the removal of a member without its commit.
     let withWAL = going.filter(\.isIdentified)
     return !unnamed.isEmpty || withWAL.count < going.count || going.isEmpty
-      || electorate.canServe(among: places(withWAL))
+      || electorate.canServe(among: positions(withWAL))
   }
 
   private var quorum: Situation.Quorum {

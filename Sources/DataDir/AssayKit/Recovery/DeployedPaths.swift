@@ -157,11 +157,11 @@ struct DeployedPaths {
       return try putNamedFirst(deployment, among: near, assay)
     }
     let own = try files.exists(directory) ? files.realPath(directory) : nil
-    if let place = try paths.firstIndex(where: {
+    if let position = try paths.firstIndex(where: {
       try near.contains($0) && files.exists($0) && files.realPath($0) == own
     }
     ) {
-      paths.insert(paths.remove(at: place), at: 0)
+      paths.insert(paths.remove(at: position), at: 0)
     } else {
       if let first, takesCopy || own == nil {
         // Only a directory that is known to be of another member is no copy of this one.
@@ -195,7 +195,7 @@ struct DeployedPaths {
         let report = try assay.check(path, walDirectory: nil, replays: false).report
         return report.facts.memberName ?? wanted == wanted
       }
-    guard let place = own.flatMap(paths.firstIndex) else {
+    guard let position = own.flatMap(paths.firstIndex) else {
       let reason = deployment.doubt.map { ", because \($0)" } ?? ""
       let guess = likely.map { " (perhaps \(shown($0)))" } ?? ""
       throw AssayError(
@@ -203,7 +203,7 @@ struct DeployedPaths {
           + "this host\(reason); name PATH, too\(guess)"
       )
     }
-    paths.insert(paths.remove(at: place), at: 0)
+    paths.insert(paths.remove(at: position), at: 0)
     isOwnFirst = true
     isLikelyFirst = try files.realPath(paths[0]) == likely
   }

@@ -89,12 +89,12 @@ extension TargetReport {
     }[...]
     revise { $0.steps = steps.removeFirst() }
     prospect = outage.repairs.prospects[path] ?? prospect
-    guard let offer else { return describe() }
+    guard let offer else { return impact = impact ?? ImpactSummary(report: self).withoutRepair }
     var prospect = offer.prospect
     if let plan = offer.plan {
       prospect.keys = try plan.concernedKeys(progress: outage.setting.progress)
     }
-    describe(prospect)
+    (impact, self.prospect) = (ImpactSummary(report: self).with(prospect), prospect)
     if offer.grade == .whole, offer.step.losses.contains(where: \.isOfTornTail) {
       let isOnlyTorn = verdict != .errors && prospect.actions.count == 1
       impact?.outlook = isOnlyTorn ? .mendedAfterPowerCut : .mayLose

@@ -28,9 +28,9 @@ extension MembersReport {
   /// Returns whether a repair up to `index` keeps every committed entry that the member acknowledged.
   ///
   /// A wiped member may have acknowledged any entry, so it needs all entries of the other members.
-  func keepsConfirmedEntries(_ place: Int, upTo index: UInt64) -> Bool {
-    guard members[place].hasNewLog else {
-      return index >= min(members[place].lastIndex, committedIndex)
+  func keepsConfirmedEntries(_ position: Int, upTo index: UInt64) -> Bool {
+    guard members[position].hasNewLog else {
+      return index >= min(members[position].lastIndex, committedIndex)
     }
     return provesEnd && members.allSatisfy { $0.seat == nil || $0.lastIndex <= index }
   }

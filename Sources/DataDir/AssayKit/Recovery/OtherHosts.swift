@@ -45,12 +45,14 @@ struct OtherHosts {
 
   private func fitted(_ command: ShellCommand, in directory: String?) -> ShellCommand {
     let named = directory.map { [$0] } ?? command.allWords
-    guard let place = named.lazy.compactMap(RemotePath.init).first else { return reaching(command) }
+    guard let position = named.lazy.compactMap(RemotePath.init).first else {
+      return reaching(command)
+    }
     let there = command.mappingWords { word in
       guard let path = RemotePath(word) else { return ownPaths[word] ?? word }
-      return path.host == place.host ? path.path : word
+      return path.host == position.host ? path.path : word
     }
-    return shell.running(reaching(there), on: place)
+    return shell.running(reaching(there), on: position)
   }
 }
 

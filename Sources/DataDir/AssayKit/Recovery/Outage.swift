@@ -44,8 +44,8 @@ struct Outage {
     }
     var groups: [[String]] = []
     for site in comparison.newestFirst(sites.filter { $0.root != nil }) {
-      if let place = groups.firstIndex(where: { !tree.conflict($0[0], site.path) }) {
-        groups[place].append(site.path)
+      if let position = groups.firstIndex(where: { !tree.conflict($0[0], site.path) }) {
+        groups[position].append(site.path)
       } else {
         groups.append([site.path])
       }
@@ -57,11 +57,11 @@ struct Outage {
   }
 
   /// Returns what the comparison says of a path; nil without one.
-  func compared(_ site: MemberSite) -> (place: Int, member: MembersReport.Member)? {
-    guard let comparison, let place = sites.firstIndex(where: { $0.path == site.path }) else {
+  func compared(_ site: MemberSite) -> (position: Int, member: MembersReport.Member)? {
+    guard let comparison, let position = sites.firstIndex(where: { $0.path == site.path }) else {
       return nil
     }
-    return (place, comparison.members[place])
+    return (position, comparison.members[position])
   }
 
   /// Returns the command that verifies some paths with the options of this run.
@@ -100,9 +100,9 @@ struct Outage {
     }
     var plan = generic
     // A `prepare` plan already has its stop and start commands and its hosts.
-    for place in plan.options.indices where plan.way != .prepare {
-      let steps = generic.options[place].steps
-      plan.options[place].steps = fitted(steps).map { step in
+    for position in plan.options.indices where plan.way != .prepare {
+      let steps = generic.options[position].steps
+      plan.options[position].steps = fitted(steps).map { step in
         var step = step
         step.host = steps.first { $0.directory == step.directory }?.host
         return step

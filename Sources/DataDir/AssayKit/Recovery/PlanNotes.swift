@@ -110,7 +110,7 @@ struct PlanNotes {
     else { return nil }
     let further = survey.unnamed.isEmpty ? "a later backup" : "the other members"
     return
-      "\(shown(outage.sites[later.place].path)) shows acknowledged writes that none of these files has, so "
+      "\(shown(outage.sites[later.position].path)) shows acknowledged writes that none of these files has, so "
       + "first verify with \(further) too. To go on without them:"
   }
 
@@ -165,7 +165,7 @@ struct PlanNotes {
 
   private var laterBackup: String? {
     guard let backup = survey.comparison?.laterBackup, !backup.isProven else { return nil }
-    let site = outage.sites[backup.place]
+    let site = outage.sites[backup.position]
     return
       "Nothing proves that \(shown(site.path)) is of this history, but it is newer than the members; "
       + "`assay diff` lists the keys. If it is, restore it instead, with your --name and peer URLs: "
@@ -186,7 +186,7 @@ struct PlanNotes {
     let taken = comparison.roster.flatMap { $0.peerURLs ?? [] }
     let control = ClusterSteps(survey).control(of: survey.voters.filter(\.goesOn))
     let notes = zip(outage.sites, comparison.members).enumerated().compactMap {
-      place,
+      position,
       pair -> String? in
       let (site, name) = (pair.0, shown(pair.0.path))
       guard pair.1.standing == .removed else { return nil }
@@ -194,7 +194,7 @@ struct PlanNotes {
         return
           "Never start etcd on \(name): \(shown(outage.sites[successor].path)) has replaced it."
       }
-      guard !comparison.staleQuorum.contains(place), let root = site.root,
+      guard !comparison.staleQuorum.contains(position), let root = site.root,
         let urls = (site.parts.owner ?? site.parts.removedOwner)?.peerURLs,
         !urls.contains(where: taken.contains)
       else { return nil }

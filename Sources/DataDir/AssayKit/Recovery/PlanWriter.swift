@@ -38,15 +38,15 @@ struct PlanWriter {
     case .rebuild: plan = try Rebuild(survey, givingUp: givenUp).plan()
     case .restore: plan = Restore(survey, givingUp: givenUp).plan()
     }
-    for place in plan.options.indices {
-      plan.options[place].steps = plan.options[place].steps.map(withHost)
+    for position in plan.options.indices {
+      plan.options[position].steps = plan.options[position].steps.map(withHost)
     }
     // Nothing tells whether a directory without a WAL has it elsewhere.
     if outage.sites.count == 1, outage.sites[0].root != nil, outage.sites[0].parts.wal == nil,
       !outage.setting.supervision.knowsLog
     {
-      for place in plan.options.indices {
-        plan.options[place].steps[0].hints.append(.unlessLogIsElsewhere)
+      for position in plan.options.indices {
+        plan.options[position].steps[0].hints.append(.unlessLogIsElsewhere)
       }
     }
     plan.summary = try PlanNotes(survey, plan).summary()
@@ -123,8 +123,8 @@ struct PlanWriter {
         [DataLoss(.lost, .entries(kept + 1...later.index))]
       )
     }
-    if let place = comparison.forkedBackup {
-      let path = comparison.members[place].path
+    if let position = comparison.forkedBackup {
+      let path = comparison.members[position].path
       return (
         "they have all of their own history, but not the later writes of \(shown(path))",
         [DataLoss(.lost, .rows(of: path))]
@@ -200,8 +200,9 @@ struct PlanWriter {
   ///
   /// - Returns: What the proof doubts.
   private func checkNewest(of going: inout [Seat], discarding lost: [Seat]) throws -> [DataLoss] {
-    func lastIndex(_ place: Int) -> UInt64 {
-      going[place].repair?.prospect.lastIndex ?? going[place].site?.parts.wal?.lastValidIndex ?? 0
+    func lastIndex(_ position: Int) -> UInt64 {
+      going[position].repair?.prospect.lastIndex ?? going[position].site?.parts.wal?.lastValidIndex
+        ?? 0
     }
     let discarded = lost.compactMap(\.site).filter { site in
       survey.sites.contains { $0.path == site.path }

@@ -38,7 +38,7 @@ struct Rebuild {
     if best?.offer.grade != .whole,
       let later = survey.comparison?.laterMembers.filter(\.hasRows).max(by: { $0.index < $1.index }
       ),
-      case let site = outage.sites[later.place], site.root != nil, site.path != best?.site.path,
+      case let site = outage.sites[later.position], site.root != nil, site.path != best?.site.path,
       let offer = try offer(for: site)
     {
       best = (site, offer)
@@ -251,14 +251,16 @@ struct Rebuild {
   ) -> RecoveryOption {
     let (steps, others) = (ClusterSteps(survey), joining(site, offer))
     var first = seat(of: site).map { [$0] } ?? []
-    for place in first.indices { first[place].record.isLearner = false }
+    for position in first.indices { first[position].record.isLearner = false }
     let staying = survey.seats.filter { seat in
       seat.goesOn && seat.site?.path != site.path
         && !others.contains { $0.record.id == seat.record.id }
     }
     var repair = offer.step
     repair.losses += givenUp.filter { loss in
-      !repair.losses.contains { Set(loss.keys).isSubset(of: $0.keys) }
+      loss.keys.isEmpty
+        ? !repair.losses.contains(loss)
+        : !repair.losses.contains { Set(loss.keys).isSubset(of: $0.keys) }
     }
     // The proof ignores sources of a forked history, so list them as a possible loss here.
     let forked = others.compactMap(\.site?.path).filter {

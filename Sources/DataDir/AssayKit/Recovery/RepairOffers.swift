@@ -131,7 +131,7 @@ final class RepairOffers {
     let step = RecoveryStep(
       command,
       .repair(actions.joined(separator: "; "), isInPlace: isInPlace),
-      hints: (plan.map { $0.unnamedSources + $0.choiceOfHistory } ?? [])
+      hints: (plan.map(RepairHints.init).map { $0.unnamedSources + $0.choiceOfHistory } ?? [])
         + (report.isDiskFull && isInPlace ? [.needsRoom] : []),
       loses: prospect.losses
     )
@@ -168,10 +168,10 @@ final class RepairOffers {
   /// Returns the output directory for the repair of an archive; numbered if there are several.
   private func outputName(for report: TargetReport) -> String {
     let packed = reports.filter { $0.kind == .dataDir && setting.isPacked($0.path) }.map(\.path)
-    guard packed.count > 1, let place = packed.firstIndex(of: report.path) else {
+    guard packed.count > 1, let position = packed.firstIndex(of: report.path) else {
       return "repaired.etcd"
     }
-    return "repaired-\(place + 1).etcd"
+    return "repaired-\(position + 1).etcd"
   }
 }
 
@@ -191,7 +191,8 @@ extension RepairPlan {
     found.losses = losses
     switch verdict {
     case .sound: break
-    case .refused(let refusal): found.refusal = "\(refusal.reason); \(refusal.advice(for: self))"
+    case .refused(let refusal):
+      found.refusal = "\(refusal.reason); \(RefusalAdvice(self).text(for: refusal))"
     case .repair(let steps, let promise):
       // The usual text of a delete step has the key, which `--redact` must hide.
       found.actions = steps.map { step in

@@ -74,9 +74,9 @@ extension [Seat] {
   /// - Returns: The paths that remain without a member.
   mutating func place(_ directories: [(path: String, site: MemberSite?)]) -> [String] {
     var rest = directories[...]
-    func give(_ directory: (path: String, site: MemberSite?), to place: Int) {
-      self[place].site = directory.site
-      self[place].emptyPath = directory.site == nil ? directory.path : nil
+    func give(_ directory: (path: String, site: MemberSite?), to position: Int) {
+      self[position].site = directory.site
+      self[position].emptyPath = directory.site == nil ? directory.path : nil
       rest.removeAll { $0.path == directory.path }
     }
     for directory in directories {
@@ -89,10 +89,10 @@ extension [Seat] {
     }
     let isLocal = rest.allSatisfy { RemotePath($0.path) == nil }
     if free.count == 1 && !rest.isEmpty || free.count == rest.count && isLocal {
-      for (directory, place) in zip(rest, free) {
-        give(directory, to: place)
-        self[place].isAssumed = free.count > 1
-        self[place].isLeftOver = free.count == 1 && count > 1
+      for (directory, position) in zip(rest, free) {
+        give(directory, to: position)
+        self[position].isAssumed = free.count > 1
+        self[position].isLeftOver = free.count == 1 && count > 1
       }
     }
     return rest.map(\.path)

@@ -21,8 +21,9 @@ struct Seating {
   init(_ outage: Outage, _ sites: [MemberSite], _ comparison: MembersReport?) {
     self.outage = outage
     let roots = outage.sites.filter { $0.kind == .dataDir && $0.root != nil }
-    let places = roots.map(\.directory) + outage.setting.gaps.empty
-    live = roots.filter { site in !places.contains { StrayData.isAside(site.directory, of: $0) } }
+    let positions = roots.map(\.directory) + outage.setting.gaps.empty
+    live = roots.filter { site in !positions.contains { StrayData.isAside(site.directory, of: $0) }
+    }
     let own = live.filter { site in sites.contains { $0.path == site.path } }
     let others = live.filter { site in !own.contains { $0.path == site.path } }
     seats = roster(sites, comparison).map {
@@ -46,11 +47,11 @@ struct Seating {
     if outage.sites.count == 1, !seats.contains(where: \.isNamed) {
       unplaced = live.map(\.path) + outage.setting.gaps.empty
     }
-    for place in seats.indices where seats[place].record.clientURLs.isEmpty && seats[place].isNamed
-    {
+    for position in seats.indices
+    where seats[position].record.clientURLs.isEmpty && seats[position].isNamed {
       // Up to 3.5, only the WAL and the snapshots have the client URLs, and these may be lost.
-      seats[place].record.clientURLs = outage.setting.supervision.clientURLs(
-        of: seats[place].directory
+      seats[position].record.clientURLs = outage.setting.supervision.clientURLs(
+        of: seats[position].directory
       )
     }
     let folder = { (seat: Seat) in seat.title.split(separator: "/").last ?? "" }
@@ -102,10 +103,10 @@ struct Seating {
   private mutating func seat(_ others: [MemberSite]) {
     for site in others where !seats.contains(where: { $0.site?.path == site.path }) {
       guard let owner = site.parts.owner else { continue }
-      if let place = seats.firstIndex(where: { $0.record.isSame(as: owner) }) {
+      if let position = seats.firstIndex(where: { $0.record.isSame(as: owner) }) {
         // A supervisor starts the member on its own directory, whichever history is kept.
         let isDeployed = outage.setting.supervision.runs(site.directory)
-        if !seats[place].isNamed || isDeployed { seats[place].site = site }
+        if !seats[position].isNamed || isDeployed { seats[position].site = site }
       } else if seats.contains(where: { seat in
         site.parts.members.contains { $0.isSame(as: seat.record) }
       }) {
@@ -120,9 +121,9 @@ struct Seating {
     var bare = directories
     if let known = outage.setting.goal.member,
       let first = bare.first(where: { outage.setting.supervision.runs($0.directory) }),
-      let place = seats.firstIndex(where: { !$0.isNamed && $0.record.isSame(as: known) })
+      let position = seats.firstIndex(where: { !$0.isNamed && $0.record.isSame(as: known) })
     {
-      seats[place].site = first
+      seats[position].site = first
       bare.removeAll { $0.path == first.path }
     }
     let empty = hasEmpty ? outage.setting.gaps.empty : []

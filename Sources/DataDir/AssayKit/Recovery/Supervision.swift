@@ -119,8 +119,8 @@ struct Supervision {
   /// Leaves to `assay member replace` all that it can do; returns whether it stops and starts, too.
   private func shortenReplacement(of directory: String, in steps: inout [RecoveryStep]) -> Bool {
     let all = steps.indices.filter { steps[$0].directory == directory }
-    let places = all.drop { !steps[$0].purpose.replacesMember }
-    guard let first = places.first else { return false }
+    let positions = all.drop { !steps[$0].purpose.replacesMember }
+    guard let first = positions.first else { return false }
     let own = deployment(of: directory)
     let isOfProduct = own?.product != nil || RancherProduct(owning: directory) != nil
     guard isOfProduct || own != nil && refusalOfFlags == nil else { return false }
@@ -136,10 +136,10 @@ struct Supervision {
     }
     // Without a supervisor, the step that allows the start stays.
     let keptCount = isWhole || isOfProduct ? 1 : 2
-    for place in places.prefix(keptCount) where steps[place].purpose == .allowJoining {
-      steps[place].purpose = .allowStartWithNewFlags
+    for position in positions.prefix(keptCount) where steps[position].purpose == .allowJoining {
+      steps[position].purpose = .allowStartWithNewFlags
     }
-    for place in places.dropFirst(keptCount).reversed() { steps.remove(at: place) }
+    for position in positions.dropFirst(keptCount).reversed() { steps.remove(at: position) }
     return isWhole && first == all.first
   }
 
@@ -161,8 +161,11 @@ struct Supervision {
       deployment(of: directory)?.untriedSteps(in: directory)
       ?? RancherProduct(owning: directory)?.untriedSteps(in: directory)
     guard let untried else { return [] }
-    return untried.copyCommands.enumerated().map { place, command in
-      RecoveryStep(command, .copyFirst(caution: place == 0 ? untried.caution : "copies the member"))
+    return untried.copyCommands.enumerated().map { position, command in
+      RecoveryStep(
+        command,
+        .copyFirst(caution: position == 0 ? untried.caution : "copies the member")
+      )
     }
   }
 
@@ -201,8 +204,8 @@ struct Supervision {
   }
 
   /// Lets the supervisor do a start that the plan does by hand.
-  private func restart(at place: Int, by own: Deployment?, in steps: inout [RecoveryStep]) {
-    let hand = steps[place]
+  private func restart(at position: Int, by own: Deployment?, in steps: inout [RecoveryStep]) {
+    let hand = steps[position]
     guard let directory = hand.directory else { return }
     var new = [hand]
     if let product = own?.product ?? RancherProduct(owning: directory) {
@@ -210,7 +213,7 @@ struct Supervision {
       new = [RecoveryStep(wait, .waitUntilRunning(product: product.title)).on(directory)]
     }
     if let own, own.forcesNewCluster, !canEndForce {
-      return steps[max(place - 1, 0)].hints.append(.endForceByHand)
+      return steps[max(position - 1, 0)].hints.append(.endForceByHand)
     }
     let endsForce = own?.forcesNewCluster == true
     if let own, let supervisor = own.supervisor {
@@ -233,9 +236,9 @@ struct Supervision {
       new.insert(RecoveryStep(own.command(for: [Self.endOfForce]), .endForce), at: 0)
     }
     guard new != [hand] else { return }
-    steps.remove(at: place)
+    steps.remove(at: position)
     // Before the starts by hand, so that it stays in one block with the earlier steps.
-    let first = steps[..<place].lastIndex { !$0.purpose.startsByHand }.map { $0 + 1 } ?? 0
+    let first = steps[..<position].lastIndex { !$0.purpose.startsByHand }.map { $0 + 1 } ?? 0
     steps.insert(contentsOf: new, at: first)
   }
 

@@ -97,13 +97,13 @@ package struct ReportOrigin: Sendable {
   /// Whether single pages can be fetched from that host.
   package let isConnected: Bool
   /// The hashes of its rows and entries, as the digest has them.
-  package let witnesses: [UInt8]
+  package let hashes: [UInt8]
   /// The alarms, auth changes and dropped entries of its WAL; nil if an earlier release wrote it.
   package let events: [UInt8]?
 
   /// Describes a digest.
-  package init(isConnected: Bool, witnesses: [UInt8], events: [UInt8]?) {
-    (self.isConnected, self.witnesses, self.events) = (isConnected, witnesses, events)
+  package init(isConnected: Bool, hashes: [UInt8], events: [UInt8]?) {
+    (self.isConnected, self.hashes, self.events) = (isConnected, hashes, events)
   }
 }
 

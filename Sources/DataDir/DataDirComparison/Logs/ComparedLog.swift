@@ -9,9 +9,9 @@ internal import Histories
 struct ComparedLog: Sendable {
   /// The entries, without a gap.
   private let entries: ArraySlice<HashedEntry>
-  private let all: LogWitnesses
+  private let all: HashedLog
 
-  init(_ all: LogWitnesses, _ wal: WALReport) {
+  init(_ all: HashedLog, _ wal: WALReport) {
     let valid = wal.entries.indexes
     // Only a digest that contradicts itself has a gap among the entries that count.
     let run = all.runs.last { valid?.overlaps($0) == true }.flatMap { valid?.clamped(to: $0) }

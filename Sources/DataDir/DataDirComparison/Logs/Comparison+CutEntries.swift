@@ -11,23 +11,23 @@ extension Comparison {
   ///
   /// The members may be consistent again, so this is reported as a loss and not as a fork.
   mutating func checkCutEntries() throws {
-    let places = grouping.places.filter { grouping.standings[$0].isMember }
-    guard rivals.isEmpty, places.count > 1,
-      let newest = places.map({ members[$0] }).max(by: { $0.lastEntry < $1.lastEntry }),
+    let positions = grouping.positions.filter { grouping.standings[$0].isMember }
+    guard rivals.isEmpty, positions.count > 1,
+      let newest = positions.map({ members[$0] }).max(by: { $0.lastEntry < $1.lastEntry }),
       let wal = newest.log
     else { return }
     // The newest member may have received a snapshot, and so lack the entries to compare with.
-    let earliest = places.map { members[$0] }.filter { $0.log?.soundPart == nil }
+    let earliest = positions.map { members[$0] }.filter { $0.log?.soundPart == nil }
       .min { $0.log?.firstIndex ?? .max < $1.log?.firstIndex ?? .max }
-    let database = newestDatabase(of: places)
+    let database = newestDatabase(of: positions)
     let isEveryVoterNamed = grouping.roster.voters.allSatisfy { voter in
-      places.contains { members[$0].identity?.nodeID == voter.id }
+      positions.contains { members[$0].identity?.nodeID == voter.id }
     }
-    for place in places {
-      let own = members[place].witnesses
-      var found = try own.cutEntries(beside: wal, with: try newest.witnesses.log())
+    for position in positions {
+      let own = members[position].reader
+      var found = try own.cutEntries(beside: wal, with: try newest.reader.log())
       if let earliest, let log = earliest.log, log.firstIndex ?? .max < wal.firstIndex ?? .max {
-        found += try own.cutEntries(beside: log, with: try earliest.witnesses.log()).filter { cut in
+        found += try own.cutEntries(beside: log, with: try earliest.reader.log()).filter { cut in
           cut.indexes.upperBound <= min(earliest.committedIndex, log.lastValidIndex)
             && !found.contains { $0.path == cut.path }
         }
@@ -38,20 +38,20 @@ extension Comparison {
         if first > wal.lastValidIndex, last <= database?.appliedIndex ?? 0 { return false }
         // A single voter saves entries and their commit index in one write, so a torn write looks
         // committed although no client got an answer. Its own report has a warning (W1).
-        return members[place].voterCount(before: first) != 1
+        return members[position].voterCount(before: first) != 1
       }
       guard let first = cuts.map(\.indexes.lowerBound).min(),
         let last = cuts.map(\.indexes.upperBound).max()
       else { continue }
-      let served = try database?.witnesses.liveRows(at: .max) ?? [:]
-      let keys = try cuts.flatMap { $0.keys(lackedBy: served, after: try newest.witnesses.log()) }
-      ownKeys[place] = Set(keys + (ownKeys[place] ?? [])).sorted {
+      let served = try database?.reader.liveRows(at: .max) ?? [:]
+      let keys = try cuts.flatMap { $0.keys(lackedBy: served, after: try newest.reader.log()) }
+      ownKeys[position] = Set(keys + (ownKeys[position] ?? [])).sorted {
         $0.lexicographicallyPrecedes($1)
       }
       report.hasLostCommits = true
       add(
         .commitOnMinority,
-        place,
+        position,
         index: last,
         observed: "committed \(DataLoss.text(ofEntries: first...last)), which no member uses",
         expected: "the same entries in the WAL of \(newest.path)",

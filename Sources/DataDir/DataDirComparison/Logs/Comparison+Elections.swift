@@ -12,10 +12,10 @@ internal import SnapFormat
 extension Comparison {
   /// Reports such an election (N3), and notes the removed members that take part in any.
   mutating func checkElections() {
-    let behind = grouping.places.filter { place in
-      (grouping.standings[place].isMember || grouping.standings[place] == .removed)
-        && faults[place] == nil && lastIndex(of: place) < committedIndex
-        && !mayHaveGoneOn(place, to: lastIndex(of: place) + 1)
+    let behind = grouping.positions.filter { position in
+      (grouping.standings[position].isMember || grouping.standings[position] == .removed)
+        && faults[position] == nil && lastIndex(of: position) < committedIndex
+        && !mayHaveGoneOn(position, to: lastIndex(of: position) + 1)
     }
     let removed = elections(among: behind).flatMap(\.votes).filter {
       grouping.standings[$0] == .removed
@@ -24,10 +24,10 @@ extension Comparison {
     // Skip members with errors: their own reports already show the lost entries.
     let starting = behind.filter {
       members[$0].isSound
-        || members[$0].witnesses.report?.verdict != .errors && members[$0].lastEntry.index > 0
+        || members[$0].reader.report?.verdict != .errors && members[$0].lastEntry.index > 0
     }
     guard let (leader, votes) = elections(among: starting).first else { return }
-    let current = grouping.places.filter { grouping.standings[$0].isMember && faults[$0] == nil }
+    let current = grouping.positions.filter { grouping.standings[$0].isMember && faults[$0] == nil }
     let holders = current.filter { !behind.contains($0) }
     if !report.findings.contains(where: { $0.problem == .commitOnMinority }) {
       let list = electorate.hasOldList(leader) ? "by an old member list, " : ""
@@ -61,19 +61,20 @@ extension Comparison {
     // A member that has lost its WAL still has the client URLs of all members in its snapshot files.
     let saved = members.filter { $0.log == nil && $0.parts.layout.kind == .dataDir }
       .flatMap { $0.parts.snap?.newestStore?.membership.members ?? [] }
-    for place in grouping.places where grouping.standings[place].isMember && faults[place] == nil {
+    for position in grouping.positions
+    where grouping.standings[position].isMember && faults[position] == nil {
       // A running member, or an old digest, may have been read before its first election.
-      guard members[place].parts.wasWiped(accordingTo: grouping.roster.members + saved),
-        !members[place].isRunning, !members[place].isOutdated
+      guard members[position].parts.wasWiped(accordingTo: grouping.roster.members + saved),
+        !members[position].isRunning, !members[position].isOutdated
       else { continue }
-      faults[place] = "it has lost its files"
-      replacedLogs.insert(place)
+      faults[position] = "it has lost its files"
+      replacedLogs.insert(position)
       report.findings.removeAll {
-        $0.problem == .voteMissing && $0.place.file == members[place].path
+        $0.problem == .voteMissing && $0.place.file == members[position].path
       }
       add(
         .voteMissing,
-        place,
+        position,
         observed: "a WAL without any entry from a leader",
         expected: "the entries and votes of a member that has published its client URLs",
         consequence: "it was started on an empty directory, and has lost the entries that it had "
@@ -83,9 +84,9 @@ extension Comparison {
   }
 
   /// Returns the possible elections; N7 reports those in which only removed members vote.
-  private func elections(among places: [Int]) -> [(leader: Int, votes: [Int])] {
-    places.compactMap { leader in
-      guard let votes = electorate.votes(for: leader, among: places),
+  private func elections(among positions: [Int]) -> [(leader: Int, votes: [Int])] {
+    positions.compactMap { leader in
+      guard let votes = electorate.votes(for: leader, among: positions),
         votes.contains(where: { grouping.standings[$0].isMember })
       else { return nil }
       return (leader, votes)
@@ -93,7 +94,10 @@ extension Comparison {
   }
 
   /// Returns a directory's last raft index, without entries that a later leader has overwritten.
-  func lastIndex(of place: Int) -> UInt64 {
-    max(tails[place].map { $0 - 1 } ?? members[place].lastEntry.index, members[place].appliedIndex)
+  func lastIndex(of position: Int) -> UInt64 {
+    max(
+      tails[position].map { $0 - 1 } ?? members[position].lastEntry.index,
+      members[position].appliedIndex
+    )
   }
 }

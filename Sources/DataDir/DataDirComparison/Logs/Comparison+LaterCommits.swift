@@ -7,7 +7,7 @@ internal import Histories
 /// A member whose snapshot files or pages show commits that no WAL and no whole database has.
 package struct LaterMember: Equatable, Sendable {
   /// Index of the member among the compared paths.
-  package var place: Int
+  package var position: Int
   /// The cluster has committed at least the entries up to this index.
   package var index: UInt64
   /// Whether a repair can salvage some of these writes from its pages.
@@ -38,33 +38,35 @@ extension Comparison {
       revision: base?.database?.revision ?? (isFounding ? 1 : .max),
       applied: base?.appliedIndex ?? 0,
       last: last,
-      in: logs.map(\.witnesses)
+      in: logs.map(\.reader)
     )
-    for place in members.indices
-    where faults[place] == nil && !members[place].isRunning
-      && (grouping.standings[place].isMember || isDirectoryWithoutID(place))
+    for position in members.indices
+    where faults[position] == nil && !members[position].isRunning
+      && (grouping.standings[position].isMember || isDirectoryWithoutID(position))
     {
-      let source = members[place].witnesses
+      let source = members[position].reader
       guard let found = try LaterCommits(in: source, after: end),
         try !logs.contains(where: {
-          try $0.witnesses !== source && Kinship($0.witnesses, source).isConflict
+          try $0.reader !== source && SourceRelation($0.reader, source).isConflict
         })
       else { continue }
-      try add(found, of: place, after: max(last, base?.appliedIndex ?? 0))
+      try add(found, of: position, after: max(last, base?.appliedIndex ?? 0))
     }
   }
 
-  private mutating func add(_ found: LaterCommits, of place: Int, after last: UInt64) throws {
+  private mutating func add(_ found: LaterCommits, of position: Int, after last: UInt64) throws {
     let hasRows = !found.rows.isEmpty
-    report.laterMembers.append(LaterMember(place: place, index: found.index, hasRows: hasRows))
+    report.laterMembers.append(
+      LaterMember(position: position, index: found.index, hasRows: hasRows)
+    )
     if hasRows {
-      ownKeys[place] = try members[place].witnesses.names(ofKeys: found.keys)
+      ownKeys[position] = try members[position].reader.names(ofKeys: found.keys)
         .sorted { $0.lexicographicallyPrecedes($1) }
     }
     let entries = DataLoss.text(ofEntries: last + 1...found.index)
     add(
       .commitOnMinority,
-      place,
+      position,
       index: found.index,
       observed: found.rows.last.map { "rows up to revision \($0.sum.main)" }
         ?? "a snapshot file or a page from entry \(found.index)",

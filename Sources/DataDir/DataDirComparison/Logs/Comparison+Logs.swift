@@ -11,9 +11,9 @@ internal import SchemaFormat
 extension Comparison {
   /// Reads the logs of the cluster, if there are several.
   mutating func readLogs() throws(FileError) {
-    for place in grouping.places where grouping.places.count > 1 {
-      guard let wal = members[place].log else { continue }
-      logs[place] = ComparedLog(try members[place].witnesses.log(), wal)
+    for position in grouping.positions where grouping.positions.count > 1 {
+      guard let wal = members[position].log else { continue }
+      logs[position] = ComparedLog(try members[position].reader.log(), wal)
     }
   }
 
@@ -22,27 +22,31 @@ extension Comparison {
   /// A group of logs that agree is a history. The directories are described from that of the first
   /// one. That chooses nothing: only the operator can decide which history to keep.
   mutating func compareLogs() throws {
-    let newestFirst = grouping.places.ordered {
+    let newestFirst = grouping.positions.ordered {
       let entries = (members[$0].lastEntry, members[$1].lastEntry)
       return entries.0 == entries.1 ? $0 < $1 : entries.0 > entries.1
     }
     var ways: [[Int]] = []
-    for place in newestFirst {
+    for position in newestFirst {
       let fitting = try ways.indices.filter { way in
-        try ways[way].allSatisfy { try conflict($0, place) == nil && fork($0, place) == nil }
+        try ways[way].allSatisfy { try conflict($0, position) == nil && fork($0, position) == nil }
       }
       // A member from before a fork cannot follow a branch that has removed it.
-      let id = members[place].identity?.nodeID
+      let id = members[position].identity?.nodeID
       let own = fitting.first { members[ways[$0][0]].parts.members.contains { $0.id == id } }
-      if let way = own ?? fitting.first { ways[way].append(place) } else { ways.append([place]) }
+      if let way = own ?? fitting.first {
+        ways[way].append(position)
+      } else {
+        ways.append([position])
+      }
     }
-    guard let main = ways.firstIndex(where: { $0.contains(grouping.places[0]) }) else { return }
+    guard let main = ways.firstIndex(where: { $0.contains(grouping.positions[0]) }) else { return }
     if ways.count > 1 {
       grouping.keep(ways[main].sorted(), of: members)
       rivals += ways
     }
     for (number, way) in ways.enumerated() where number != main {
-      for place in way.sorted() { try reportOtherWay(place, than: ways[main]) }
+      for position in way.sorted() { try reportOtherWay(position, than: ways[main]) }
     }
     findCopies(ways[main])
     summarize(ways[main], wayCount: ways.count)
@@ -60,7 +64,7 @@ extension Comparison {
     // The agreement is only about the entries that count, and not those before or behind damage.
     guard found == .apart || [one, other].contains(where: { members[$0].log?.soundPart != nil })
     else { return nil }
-    return try Kinship.conflictingIndex(members[one].witnesses, members[other].witnesses)
+    return try LogEvidence.conflictingIndex(members[one].reader, members[other].reader)
   }
 
   /// Returns the revision at which the rows of two members fork, if their WALs do not overlap.
@@ -69,29 +73,32 @@ extension Comparison {
   private func fork(_ one: Int, _ other: Int) throws -> Int64? {
     let both = [members[one], members[other]]
     guard agreement(one, other) == .apart,
-      !both.contains(where: { $0.hasForeignDatabase || $0.witnesses.damage.contradictsLog })
+      !both.contains(where: { $0.hasForeignDatabase || $0.reader.damage.contradictsLog })
     else { return nil }
-    let pair = both.ordered { $0.lastEntry.index < $1.lastEntry.index }.map(\.witnesses)
-    let backups = members.filter { $0.log == nil && $0.hasSoundDatabase }.map(\.witnesses)
-    let kinship = try Lineage(pair[0], [pair[1]] + backups).relatives[0].kinship
-    guard kinship.kind == .forked, case .otherRow(let revision) = kinship.witness else {
+    let pair = both.ordered { $0.lastEntry.index < $1.lastEntry.index }.map(\.reader)
+    let backups = members.filter { $0.log == nil && $0.hasSoundDatabase }.map(\.reader)
+    let relation = try RelatedSources(pair[0], [pair[1]] + backups).relatives[0].relation
+    guard relation.kind == .forked, case .otherRow(let revision) = relation.evidence else {
       return nil
     }
     return revision
   }
 
-  private mutating func summarize(_ places: [Int], wayCount: Int) {
-    guard grouping.places.count > 1 || wayCount > 1 else { return }
+  private mutating func summarize(_ positions: [Int], wayCount: Int) {
+    guard grouping.positions.count > 1 || wayCount > 1 else { return }
     guard wayCount == 1 else {
       report.logMatching = "they differ: \(wayCount) histories"
       return
     }
-    let ends = places.map { members[$0].lastEntry.index }.sorted()
+    let ends = positions.map { members[$0].lastEntry.index }.sorted()
     var text = "the same up to entry \(ends[ends.count - 2])"
-    for place in places.dropFirst() {
-      guard case .uncommittedTail(let index) = agreement(places[0], place) else { continue }
-      tails[place] = index
-      text += "; \(members[place].path) has entries from \(index) on that were never committed"
+    if ends[0] < ends[ends.count - 2] {
+      text += ", as far as each goes; the shortest ends at \(ends[0])"
+    }
+    for position in positions.dropFirst() {
+      guard case .uncommittedTail(let index) = agreement(positions[0], position) else { continue }
+      tails[position] = index
+      text += "; \(members[position].path) has entries from \(index) on that were never committed"
     }
     report.logMatching = text
   }
@@ -101,20 +108,22 @@ extension Comparison {
 
 extension Comparison {
   /// Finds directories of a member for which there is a more up-to-date directory.
-  private mutating func findCopies(_ places: [Int]) {
-    let newestFirst = places.ordered { likelihood(of: $0) > likelihood(of: $1) }
+  private mutating func findCopies(_ positions: [Int]) {
+    let newestFirst = positions.ordered { likelihood(of: $0) > likelihood(of: $1) }
       .ordered { members[$0].lastEntry > members[$1].lastEntry }
-      .ordered { isDamagedOriginal($0, among: places) && !isDamagedOriginal($1, among: places) }
-    for (rank, place) in newestFirst.enumerated() {
-      let id = members[place].identity?.nodeID
+      .ordered {
+        isDamagedOriginal($0, among: positions) && !isDamagedOriginal($1, among: positions)
+      }
+    for (rank, position) in newestFirst.enumerated() {
+      let id = members[position].identity?.nodeID
       let other = newestFirst[..<rank].first { members[$0].identity?.nodeID == id }
       guard let other else { continue }
-      let (own, newer) = (members[place], members[other])
+      let (own, newer) = (members[position], members[other])
       let isSame = own.lastEntry == newer.lastEntry && own.appliedIndex == newer.appliedIndex
-      grouping.set(place, isSame ? .sameCopy(of: other) : .olderCopy(of: other))
+      grouping.set(position, isSame ? .sameCopy(of: other) : .olderCopy(of: other))
       add(
         isSame ? .sameCopy : .olderCopy,
-        place,
+        position,
         observed: "member \(id.map { hexadecimal($0) } ?? "") up to entry \(own.lastEntry.index)",
         expected: isSame
           ? "only one directory of this member; \(newer.path) is the same"
@@ -132,18 +141,18 @@ extension Comparison {
   }
 
   /// Whether a member is damaged, but has reached a higher index than all its copies.
-  private func isDamagedOriginal(_ place: Int, among places: [Int]) -> Bool {
-    let own = members[place]
+  private func isDamagedOriginal(_ position: Int, among positions: [Int]) -> Bool {
+    let own = members[position]
     return !own.isSound
-      && places.allSatisfy {
-        $0 == place || members[$0].identity?.nodeID != own.identity?.nodeID
+      && positions.allSatisfy {
+        $0 == position || members[$0].identity?.nodeID != own.identity?.nodeID
           || members[$0].reachedIndex < own.reachedIndex
       }
   }
 
   /// Ranks equal copies: the original is a data directory, whose path may have the member's name.
-  private func likelihood(of place: Int) -> Int {
-    let member = members[place]
+  private func likelihood(of position: Int) -> Int {
+    let member = members[position]
     guard member.parts.layout.rootPath != nil else { return 0 }
     let name = member.identity.flatMap { grouping.roster.member($0.nodeID)?.name }
     return member.path.split { "/.:@".contains($0) }.contains { $0 == name?[...] } ? 2 : 1
@@ -154,45 +163,45 @@ extension Comparison {
 
 extension Comparison {
   /// Reports a member whose rows have another history, although no entry shows that.
-  private mutating func reportFork(of place: Int, from main: [Int]) throws {
-    guard let revision = try main.compactMap({ try fork($0, place) }).min() else { return }
-    faults[place] = "its rows differ from revision \(revision) on"
+  private mutating func reportFork(of position: Int, from main: [Int]) throws {
+    guard let revision = try main.compactMap({ try fork($0, position) }).min() else { return }
+    faults[position] = "its rows differ from revision \(revision) on"
     add(
       .rowsDiffer,
-      place,
+      position,
       revision: Place.Row(Revision(main: revision)),
       observed: "other writes than \(paths(main.sorted()))",
       expected: "one history"
     )
   }
 
-  private mutating func reportOtherWay(_ place: Int, than main: [Int]) throws {
-    let twin = main.first { members[$0].identity?.nodeID == members[place].identity?.nodeID }
-    grouping.set(place, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
-    guard let other = try main.first(where: { try conflict($0, place) != nil }),
-      let index = try conflict(other, place)
-    else { return try reportFork(of: place, from: main) }
-    faults[place] = "its WAL differs from entry \(index) on"
-    let terms = try [members[place], members[other]].map { member in
+  private mutating func reportOtherWay(_ position: Int, than main: [Int]) throws {
+    let twin = main.first { members[$0].identity?.nodeID == members[position].identity?.nodeID }
+    grouping.set(position, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
+    guard let other = try main.first(where: { try conflict($0, position) != nil }),
+      let index = try conflict(other, position)
+    else { return try reportFork(of: position, from: main) }
+    faults[position] = "its WAL differs from entry \(index) on"
+    let terms = try [members[position], members[other]].map { member in
       let term =
-        try member.witnesses.log().term(at: index)
+        try member.reader.log().term(at: index)
         ?? member.log?.snapshots.first { $0.snapshot.index == index }?.snapshot.term
       return term.map { "term \($0)" } ?? "an earlier term"
     }
     add(
       twin == nil ? .logsDiffer : .secondHistory,
-      place,
+      position,
       index: index,
       observed: "an entry of \(terms[0])",
       expected: "the one of \(terms[1]) that \(paths(main.sorted())) "
         + (main.count == 1 ? "has" : "have"),
-      consequence: reason([place, other], at: index)
+      consequence: reason([position, other], at: index)
     )
   }
 
   /// Why the logs of two members differ; nil if neither shows the cause.
-  private func reason(_ places: [Int], at index: UInt64) -> String? {
-    let both = places.map { members[$0] }
+  private func reason(_ positions: [Int], at index: UInt64) -> String? {
+    let both = positions.map { members[$0] }
     let forced = both.first { member in
       (member.log?.keptEntries ?? []).contains { entry in
         guard case .confChange(let change) = entry.payload else { return false }
@@ -219,47 +228,48 @@ extension Comparison {
 extension Comparison {
   /// Removed members with the peer URLs of missing voters; empty if the other voters have a quorum.
   private var removedInPlaceOfQuorum: [Int] {
-    let places = members.indices.filter { place in
-      grouping.standings[place] == .removed && members[place].parts.layout.rootPath != nil
-        && grouping.roster.voters.contains { $0.id == successor(of: place) }
+    let positions = members.indices.filter { position in
+      grouping.standings[position] == .removed && members[position].parts.layout.rootPath != nil
+        && grouping.roster.voters.contains { $0.id == successor(of: position) }
     }
-    let count = Set(places.map(successor)).count
-    return grouping.roster.voters.count - count < grouping.roster.quorumCount ? places : []
+    let count = Set(positions.map(successor)).count
+    return grouping.roster.voters.count - count < grouping.roster.quorumCount ? positions : []
   }
 
   /// Reports members of other clusters and those that were removed.
   mutating func checkStandings() {
     let takesQuorum = removedInPlaceOfQuorum
-    for place in members.indices {
-      let identity = members[place].identity
+    for position in members.indices {
+      let identity = members[position].identity
       let id = identity.map { hexadecimal($0.nodeID) } ?? ""
-      switch grouping.standings[place] {
+      switch grouping.standings[position] {
       case .foreign(let origin):
         add(
           .foreignCluster,
-          place,
+          position,
           observed: "cluster \(identity.map { hexadecimal($0.clusterID) } ?? "")\(origin.text)",
-          expected: "cluster \(report.clusterID ?? "") of \(paths(grouping.places))"
+          expected: "cluster \(report.clusterID ?? "") of \(paths(grouping.positions))"
         )
       case .removed:
         // After `--force-new-cluster`, no entry of their own logs has removed the others.
-        let isStale = electorate.votes(for: place, among: [], and: grouping.roster.removed) != nil
-        if isStale { report.staleQuorum.append(place) }
+        let isStale =
+          electorate.votes(for: position, among: [], and: grouping.roster.removed) != nil
+        if isStale { report.staleQuorum.append(position) }
         add(
           .removedMember,
-          place,
+          position,
           observed: "member \(id), which was removed",
           expected: "a member",
           consequence: isStale
             ? "it does not know that: with other removed members it can elect a leader, and serve "
               + "old data as a second cluster" : nil
         )
-        if takesQuorum.contains(place) {
+        if takesQuorum.contains(position) {
           report.findings[report.findings.count - 1].severity = .error
         }
       case .unknown:
         report.addUnproven(
-          "whether member \(id) in \(members[place].path) belongs to the cluster:"
+          "whether member \(id) in \(members[position].path) belongs to the cluster:"
             + " the others do not know it"
         )
       case .voter, .learner, .database, .olderCopy, .sameCopy, .secondHistory, .otherHistory:
@@ -270,20 +280,21 @@ extension Comparison {
 
   /// Reports a member that was restored while the others continued with the same ids.
   mutating func checkRestores() {
-    let originals = grouping.places.filter { place in
-      members[place].log?.isWhole == true && members[place].log?.firstIndex == 1
-        && members[place].log?.restorePoint == nil
+    let originals = grouping.positions.filter { position in
+      members[position].log?.isWhole == true && members[position].log?.firstIndex == 1
+        && members[position].log?.restorePoint == nil
     }
     guard let original = originals.first(where: { faults[$0] == nil }) else { return }
-    for place in grouping.places {
-      guard let index = members[place].log?.restorePoint, members[place].lastEntry.index == index,
+    for position in grouping.positions {
+      guard let index = members[position].log?.restorePoint,
+        members[position].lastEntry.index == index,
         members[original].lastEntry.index > index
       else { continue }
-      faults[place] = "it was restored from a backup, and the others were not"
-      replacedLogs.insert(place)
+      faults[position] = "it was restored from a backup, and the others were not"
+      replacedLogs.insert(position)
       add(
         .restoredAlone,
-        place,
+        position,
         index: index,
         observed: "a new WAL from the restore, up to entry \(index)",
         expected:
@@ -296,7 +307,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a WAL can no longer be read.
   mutating func checkQuorum() throws {
-    let voters = grouping.places.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
+    let voters = grouping.positions.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
     let check = QuorumCheck(
       voters: voters.map { ($0, members[$0], lastIndex(of: $0)) },
       roster: grouping.roster

@@ -49,36 +49,39 @@ package struct Electorate: Sendable {
   }
 
   /// Whether a directory counts votes by another member list than the newest.
-  package func hasOldList(_ place: Int) -> Bool { voters[place]?.knownVoters != currentVoters }
+  package func hasOldList(_ position: Int) -> Bool {
+    voters[position]?.knownVoters != currentVoters
+  }
 
   /// Returns the directories whose votes elect a candidate; nil if it cannot win.
   ///
   /// - Parameters:
   ///   - candidate: Position of the candidate.
-  ///   - places: Positions of the directories that run.
+  ///   - positions: Positions of the directories that run.
   ///   - others: Ids of further members that vote for anybody.
   /// - Returns: The positions of the votes.
-  package func votes(for candidate: Int, among places: [Int], and others: Set<UInt64> = [])
+  package func votes(for candidate: Int, among positions: [Int], and others: Set<UInt64> = [])
     -> [Int]?
   {
     guard let own = voters[candidate], own.knownVoters.contains(own.id) else { return nil }
-    let votes = places.filter { place in
-      voters[place].map { own.knownVoters.contains($0.id) && $0.lastEntry <= own.lastEntry } == true
+    let votes = positions.filter { position in
+      voters[position].map { own.knownVoters.contains($0.id) && $0.lastEntry <= own.lastEntry }
+        == true
     }
     let ids = others.union(votes.compactMap { voters[$0]?.id }).intersection(own.knownVoters)
     return ids.count > own.knownVoters.count / 2 ? votes : nil
   }
 
   /// Whether some directories can elect a leader, with further members that vote for anybody.
-  package func canElect(among places: [Int], and others: Set<UInt64> = []) -> Bool {
+  package func canElect(among positions: [Int], and others: Set<UInt64> = []) -> Bool {
     others.intersection(currentVoters).count > currentVoters.count / 2
-      || places.contains { votes(for: $0, among: places, and: others) != nil }
+      || positions.contains { votes(for: $0, among: positions, and: others) != nil }
   }
 
   /// Whether some directories elect a leader, and keep a quorum after its pending membership change.
-  package func canServe(among places: [Int]) -> Bool {
-    let ids = Set(places.compactMap { voters[$0]?.id })
-    let lists = places.filter { votes(for: $0, among: places) != nil }
+  package func canServe(among positions: [Int]) -> Bool {
+    let ids = Set(positions.compactMap { voters[$0]?.id })
+    let lists = positions.filter { votes(for: $0, among: positions) != nil }
       .compactMap { voters[$0]?.nextVoters }
     return !lists.isEmpty && lists.allSatisfy { $0.intersection(ids).count > $0.count / 2 }
   }

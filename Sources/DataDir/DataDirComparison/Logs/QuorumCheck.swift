@@ -29,7 +29,7 @@ struct QuorumCheck: Sendable {
   }
 
   /// The voters, each with its directory's position and its last index that was not overwritten.
-  let voters: [(place: Int, member: ComparedMember, end: UInt64)]
+  let voters: [(position: Int, member: ComparedMember, end: UInt64)]
   /// The members of the cluster.
   let roster: ClusterRoster
 
@@ -40,7 +40,7 @@ struct QuorumCheck: Sendable {
   ///
   /// - Parameter mayHave: Returns whether a directory may have got an entry after it was read.
   /// - Returns: The entries; nil if a quorum may have all.
-  func missingCommit(mayHave: (_ place: Int, _ index: UInt64) -> Bool) -> MissingCommit? {
+  func missingCommit(mayHave: (_ position: Int, _ index: UInt64) -> Bool) -> MissingCommit? {
     let all = voters.map(\.member)
     return [all, all.filter { !$0.isRunning }].compactMap { members in
       members.max { $0.committedIndex < $1.committedIndex }
@@ -52,12 +52,13 @@ struct QuorumCheck: Sendable {
     -> MissingCommit?
   {
     let commit = newest.committedIndex
-    let holders = voters.filter { $0.end >= commit || mayHave($0.place, commit) }
+    let holders = voters.filter { $0.end >= commit || mayHave($0.position, commit) }
     guard holders.count + absentCount < roster.quorumCount else { return nil }
-    let known = voters.filter { !holders.map(\.place).contains($0.place) }.map(\.end).max() ?? 0
+    let known =
+      voters.filter { !holders.map(\.position).contains($0.position) }.map(\.end).max() ?? 0
     // A membership change among these entries changes the quorum, so nothing is certain.
     guard !hasMembershipChange(newest, from: known + 1) else { return nil }
-    return MissingCommit(indexes: known + 1...commit, holders: holders.map(\.place))
+    return MissingCommit(indexes: known + 1...commit, holders: holders.map(\.position))
   }
 
   /// Finds the last election, if no candidate can have won it with the votes on the disks.
@@ -79,18 +80,18 @@ struct QuorumCheck: Sendable {
       let state = voter.member.log?.hardState ?? HardState()
       // A repair that cannot read the vote records a vote for the member itself; treat it as unknown.
       let isOwn = state.term == term && state.vote == voter.member.identity?.nodeID
-      if try state.term > term || isOwn && voter.member.witnesses.log().repairIndex != nil {
+      if try state.term > term || isOwn && voter.member.reader.log().repairIndex != nil {
         unknownCount += 1
       } else if state.term == term, state.vote != 0 {
         votes[state.vote, default: 0] += 1
       } else {
-        suspects.append(voter.place)
+        suspects.append(voter.position)
       }
     }
     let voteCount = (votes.values.max() ?? 0) + unknownCount
     guard voteCount < roster.quorumCount else { return nil }
     // A member that never got to that term is the likeliest to have old files.
-    let lagging = voters.filter { $0.member.log?.hardState?.term ?? 0 < term }.map(\.place)
+    let lagging = voters.filter { $0.member.log?.hardState?.term ?? 0 < term }.map(\.position)
     suspects = suspects.filter(lagging.contains) + suspects.filter { !lagging.contains($0) }
     return MissingVote(term: term, voteCount: voteCount, suspects: suspects)
   }

@@ -8,18 +8,18 @@ internal import SchemaFormat
 extension MemberComparer {
   /// Compares leases, users, roles, members, alarms and versions of the cluster's databases.
   func compareBuckets(_ state: inout Comparison) throws(FileError) {
-    let places = state.grouping.places.filter { place in
-      state.faults[place] == nil && state.members[place].hasSoundDatabase
-        && state.members[place].appliedIndex > 0
+    let positions = state.grouping.positions.filter { position in
+      state.faults[position] == nil && state.members[position].hasSoundDatabase
+        && state.members[position].appliedIndex > 0
     }
-    guard places.count > 1 else { return }
-    for member in places.map({ state.members[$0] }) where member.witnesses.isFar {
+    guard positions.count > 1 else { return }
+    for member in positions.map({ state.members[$0] }) where member.reader.isFar {
       guard member.database?.isComplete(EtcdBucket.authRoles.rawValue) == false else { continue }
       state.report.addUnproven("the roles of \(member.path): they name keys, so no digest has them")
     }
     var found: [Int: [(other: Int, difference: BucketComparison.Difference)]] = [:]
-    for (position, one) in places.enumerated() {
-      for other in places[..<position] {
+    for (count, one) in positions.enumerated() {
+      for other in positions[..<count] {
         guard let differences = state.bucketDifferences(one, other) else {
           state.report.addUnproven(
             "that leases, users and members of \(state.paths([other, one])) are the same:"
@@ -45,8 +45,8 @@ extension Comparison {
   fileprivate func bucketDifferences(_ one: Int, _ other: Int) -> [BucketComparison.Difference]? {
     guard let left = members[one].database, let right = members[other].database else { return [] }
     let start = min(members[one].appliedIndex, members[other].appliedIndex)
-    guard let witness = witness(between: one, other), let log = members[witness].log,
-      let entries = logs[witness]
+    guard let evidence = evidence(between: one, other), let log = members[evidence].log,
+      let entries = logs[evidence]
     else {
       return nil
     }
@@ -62,12 +62,12 @@ extension Comparison {
       let counts = (found[left]?.count ?? 0, found[right]?.count ?? 0)
       return counts.0 == counts.1 ? left > right : counts.0 > counts.1
     }
-    for place in odd {
-      for (other, difference) in found[place] ?? [] {
+    for position in odd {
+      for (other, difference) in found[position] ?? [] {
         guard reported.insert(difference.name).inserted else { continue }
         add(
           .bucketsDiffer,
-          place,
+          position,
           key: .words(difference.name),
           observed: difference.values[0] ?? "nothing",
           expected: "\(difference.values[1] ?? "nothing"), as in \(members[other].path)"

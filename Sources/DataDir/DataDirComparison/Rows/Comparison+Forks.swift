@@ -8,24 +8,24 @@ internal import SchemaFormat
 /// A backup, and how it is related to the damaged data directories.
 private struct JudgedBackup {
   /// Index of the backup among the compared paths.
-  let place: Int
+  let position: Int
   /// How the backup is related to each data directory.
-  let relatives: [Lineage.Relative]
+  let relatives: [RelatedSource]
 
   /// Whether a data directory is proven to have the same history as the backup.
-  var fits: Bool { relatives.contains { $0.use == .everything && !$0.isAdopted } }
+  var fits: Bool { relatives.contains { $0.use == .everything && !$0.isAssumed } }
 
   /// The last revision that a directory without a conflict shares with it; 0 for none.
   var sharedRevision: Int64 {
-    relatives.filter { !$0.kinship.isConflict && !$0.isFromBeforeRepair }
-      .compactMap(\.kinship.sharedRevision).max() ?? 0
+    relatives.filter { !$0.relation.isConflict && !$0.isFromBeforeRepair }
+      .compactMap(\.relation.sharedRevision).max() ?? 0
   }
 
   /// Whether the two backups diverge, and the data directories match this one rather than `other`.
-  func isFollowed(insteadOf other: JudgedBackup, _ kinship: Kinship) -> Bool {
-    guard kinship.isConflict else { return false }
+  func isFollowed(insteadOf other: JudgedBackup, _ relation: SourceRelation) -> Bool {
+    guard relation.isConflict else { return false }
     if fits, !other.fits { return true }
-    guard case .otherRow(let fork) = kinship.witness else { return false }
+    guard case .otherRow(let fork) = relation.evidence else { return false }
     return other.sharedRevision < fork && fork <= sharedRevision
   }
 }
@@ -42,32 +42,35 @@ extension Comparison {
     guard members.count > 2,
       directories.allSatisfy({ $0.database?.isWhole != true || $0.hasLostDatabase })
     else { return }
-    let backups = try members.enumerated().compactMap { place, backup -> JudgedBackup? in
+    let backups = try members.enumerated().compactMap { position, backup -> JudgedBackup? in
       guard backup.parts.layout.isSealable, backup.hasSoundDatabase else { return nil }
-      let lineages = try directories.map { try Lineage($0.witnesses, [backup.witnesses]) }
-      return JudgedBackup(place: place, relatives: lineages.flatMap(\.relatives))
+      let relatedSources = try directories.map { try RelatedSources($0.reader, [backup.reader]) }
+      return JudgedBackup(position: position, relatives: relatedSources.flatMap(\.relatives))
     }
     // A member whose files end before a fork fits both sides, so the other members decide.
     for backup in backups where backup.fits {
       guard
         let (other, relative) = zip(directories, backup.relatives).first(
-          where: \.1.kinship.isConflict
+          where: \.1.relation.isConflict
         ),
-        try members[backup.place].firstOwnRow(relative.kinship, with: other) != nil,
-        try directories.allSatisfy({ try !Kinship($0.witnesses, other.witnesses).isConflict })
+        try members[backup.position].firstOwnRow(relative.relation, with: other) != nil,
+        try directories.allSatisfy({ try !SourceRelation($0.reader, other.reader).isConflict })
       else { continue }
-      faults[backup.place] = "it has another history than \(other.path)"
+      faults[backup.position] = "it has another history than \(other.path)"
     }
-    let usable = backups.filter { faults[$0.place] == nil }
+    let usable = backups.filter { faults[$0.position] == nil }
     guard let best = usable.max(by: { $0.sharedRevision < $1.sharedRevision }),
       best.sharedRevision > 0
     else { return }
-    for backup in usable where backup.place != best.place {
-      let kinship = try Kinship(members[best.place].witnesses, members[backup.place].witnesses)
+    for backup in usable where backup.position != best.position {
+      let relation = try SourceRelation(
+        members[best.position].reader,
+        members[backup.position].reader
+      )
       if !backup.fits, backup.relatives.contains(where: \.isFromBeforeRepair) {
-        faults[backup.place] = "it is from before a repair of the cluster"
-      } else if best.isFollowed(insteadOf: backup, kinship) {
-        faults[backup.place] = "it has another history than \(members[best.place].path)"
+        faults[backup.position] = "it is from before a repair of the cluster"
+      } else if best.isFollowed(insteadOf: backup, relation) {
+        faults[backup.position] = "it has another history than \(members[best.position].path)"
       }
     }
   }
@@ -81,26 +84,27 @@ extension Comparison {
   mutating func separateForkedDirectories(from trusted: [Int]) throws {
     guard let newest = newestDatabase(of: trusted), newest.hasSoundDatabase else { return }
     let soundCount = trusted.count { grouping.standings[$0] == .voter && members[$0].isSound }
-    let damaged = trusted.filter { place in
-      soundCount < grouping.roster.quorumCount && members[place].database?.isWhole != true
-        && !members[place].hasForeignDatabase && !members[place].witnesses.damage.contradictsLog
+    let damaged = trusted.filter { position in
+      soundCount < grouping.roster.quorumCount && members[position].database?.isWhole != true
+        && !members[position].hasForeignDatabase && !members[position].reader.damage.contradictsLog
     }
-    for place in members.indices where isDirectoryWithoutID(place) || damaged.contains(place) {
-      let source = members[place].witnesses
-      let kinship = try Kinship(newest.witnesses, source)
+    for position in members.indices
+    where isDirectoryWithoutID(position) || damaged.contains(position) {
+      let source = members[position].reader
+      let relation = try SourceRelation(newest.reader, source)
       // A restore with --bump-revision compacts the rows in which the two would differ.
       let isBumped =
-        try kinship.kind == .same && source.isBumped(since: newest.witnesses, needsProof: true)
-      guard !rivals.contains([place]),
-        isBumped || kinship.kind == .forked || kinship.isConflict && listsKnownMember(place),
-        let first = try members[place].firstOwnRow(kinship, with: newest)
+        try relation.kind == .same && source.isBumped(since: newest.reader, needsProof: true)
+      guard !rivals.contains([position]),
+        isBumped || relation.kind == .forked || relation.isConflict && listsKnownMember(position),
+        let first = try members[position].firstOwnRow(relation, with: newest)
       else { continue }
-      addRival(place)
-      guard faults[place] == nil else { continue }
-      faults[place] = "its rows differ from revision \(first.main) on"
+      addRival(position)
+      guard faults[position] == nil else { continue }
+      faults[position] = "its rows differ from revision \(first.main) on"
       add(
         .rowsDiffer,
-        place,
+        position,
         revision: Place.Row(first),
         observed: "other writes than \(newest.path)",
         expected: "one history"
@@ -115,23 +119,23 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func separateForkedBackups() throws {
-    let voters = grouping.places.filter { grouping.standings[$0] == .voter }.map { members[$0] }
+    let voters = grouping.positions.filter { grouping.standings[$0] == .voter }.map { members[$0] }
     guard voters.contains(where: { !$0.isSound }) else { return }
     let knownCount = max(rivals.count, 1)
-    for (place, member, fork) in try forkedBackups()
-    where faults[place] != nil && !rivals.joined().contains(place) {
-      let backup = members[place]
-      let kinships = try voters.map { try Kinship($0.witnesses, backup.witnesses) }
-      guard kinships.count(where: \.isConflict) < grouping.roster.quorumCount,
-        zip(voters, kinships).contains(where: { !$0.isSound && !$1.isConflict }),
+    for (position, member, fork) in try forkedBackups()
+    where faults[position] != nil && !rivals.joined().contains(position) {
+      let backup = members[position]
+      let relations = try voters.map { try SourceRelation($0.reader, backup.reader) }
+      guard relations.count(where: \.isConflict) < grouping.roster.quorumCount,
+        zip(voters, relations).contains(where: { !$0.isSound && !$1.isConflict }),
         try backup.firstOwnRow(fork, with: member) != nil
       else { continue }
       let group = try rivals.indices.dropFirst(knownCount).first { number in
         try rivals[number].allSatisfy {
-          try !Kinship(members[$0].witnesses, backup.witnesses).isConflict
+          try !SourceRelation(members[$0].reader, backup.reader).isConflict
         }
       }
-      if let group { rivals[group].append(place) } else { addRival(place) }
+      if let group { rivals[group].append(position) } else { addRival(position) }
     }
   }
 
@@ -142,7 +146,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func separateBackupsOfEarlierCluster() throws {
-    let logs = grouping.places.map { members[$0] }
+    let logs = grouping.positions.map { members[$0] }
     guard rivals.isEmpty, !logs.isEmpty, logs.allSatisfy({ $0.log?.beginsWithoutDatabase == true })
     else { return }
     let backups = members.indices.filter {
@@ -150,16 +154,18 @@ extension Comparison {
     }
     // A backup of the new cluster shows that the operator has meant to keep it.
     guard
-      try backups.allSatisfy({ place in try logs.contains(where: members[place].isOfClusterBefore) }
+      try backups.allSatisfy({ position in
+        try logs.contains(where: members[position].isOfClusterBefore)
+      }
       )
     else { return }
-    for place in backups where members[place].database?.revision ?? 1 > 1 {
-      addRival(place)
-      faults[place] = "it has another history than \(paths(grouping.places))"
+    for position in backups where members[position].database?.revision ?? 1 > 1 {
+      addRival(position)
+      faults[position] = "it has another history than \(paths(grouping.positions))"
       add(
         .rowsDiffer,
-        place,
-        observed: "other writes than the WAL of \(paths(grouping.places))",
+        position,
+        observed: "other writes than the WAL of \(paths(grouping.positions))",
         expected: "one history",
         consequence: "the members lack the keys of this backup, as after a start on an empty "
           + "directory; if it is of an abandoned history, verify again without it"
@@ -168,8 +174,8 @@ extension Comparison {
   }
 
   /// Whether a path is a data directory whose WAL, and so whose member id, is lost.
-  func isDirectoryWithoutID(_ place: Int) -> Bool {
-    grouping.standings[place] == .database && members[place].parts.layout.kind == .dataDir
+  func isDirectoryWithoutID(_ position: Int) -> Bool {
+    grouping.standings[position] == .database && members[position].parts.layout.kind == .dataDir
   }
 
   /// Returns the keys that a group's first data directory has written since it left all other groups.
@@ -177,10 +183,10 @@ extension Comparison {
   /// - Returns: The keys; nil if no such write can be read.
   /// - Throws: `FileError` if a file can no longer be read.
   func keysWritten(by group: [Int], afterForkFrom others: [[Int]]) throws -> [[UInt8]]? {
-    let sources = group.map { members[$0].witnesses }
+    let sources = group.map { members[$0].reader }
     guard let own = sources.first(where: { $0.layout.kind == .dataDir }) else { return nil }
     let found = try others.map {
-      try Lineage(members[$0[0]].witnesses, [own]).relatives[0].keysAfterFork()
+      try RelatedSources(members[$0[0]].reader, [own]).relatives[0].keysAfterFork()
     }
     let keys = found.dropFirst().reduce(found.first ?? []) { $0.intersection($1) }
       .subtracting([WrittenContent.emptyKey])
@@ -191,31 +197,34 @@ extension Comparison {
 extension ComparedMember {
   /// Returns whether this backup is from before a member whose WAL begins with its first write.
   fileprivate func isOfClusterBefore(_ member: ComparedMember) throws -> Bool {
-    let kinship = try Kinship(member.witnesses, witnesses)
+    let relation = try SourceRelation(member.reader, reader)
     let hasRows = member.database?.isWhole == true && member.database?.isUnused == false
-    if kinship.kind == .unrelated, !hasRows { return true }
+    if relation.kind == .unrelated, !hasRows { return true }
     // An entry makes at most one revision.
-    let writeCount = try member.witnesses.log().writes.count
-    guard writeCount > 0, database?.revision ?? 1 > writeCount + 1, kinship.witness != .otherCluster
+    let writeCount = try member.reader.log().writes.count
+    guard writeCount > 0, database?.revision ?? 1 > writeCount + 1,
+      relation.evidence != .otherCluster
     else { return false }
-    return kinship.kind == .unrelated
-      || kinship.kind == .untold && appliedIndex <= member.lastEntry.index
+    return relation.kind == .unrelated
+      || relation.kind == .untold && appliedIndex <= member.lastEntry.index
   }
 
   /// Returns the revision of the first row after a fork; nil if corruption may explain the conflict.
   ///
   /// Corruption usually changes one row, and the rows after it still match the other source.
-  fileprivate func firstOwnRow(_ kinship: Kinship, with other: ComparedMember) throws -> Revision? {
-    let (theirs, shared) = (try other.witnesses.rows(), kinship.sharedRevision ?? 0)
-    let later = try witnesses.rows().rows.filter { $0.isIntact && $0.sum.main > shared }
+  fileprivate func firstOwnRow(_ relation: SourceRelation, with other: ComparedMember) throws
+    -> Revision?
+  {
+    let (theirs, shared) = (try other.reader.rows(), relation.sharedRevision ?? 0)
+    let later = try reader.rows().rows.filter { $0.isIntact && $0.sum.main > shared }
     let unshared = later.filter { row in
       !theirs.copies(at: row.revision).contains { $0.isSame(as: row) }
     }
     // Two histories can write the same value at one revision, such as when a lease expires.
     guard (later.count - unshared.count) * 8 < later.count else { return nil }
-    if case .otherRow = kinship.witness, hasSoundDatabase { return unshared.first?.revision }
+    if case .otherRow = relation.evidence, hasSoundDatabase { return unshared.first?.revision }
     // The other database may have compacted rows that its WAL still has.
-    let logged = Set(try other.witnesses.log().writes.lazy.map(\.content))
+    let logged = Set(try other.reader.log().writes.lazy.map(\.content))
     let own = unshared.filter { !$0.isTombstone && !logged.contains($0.content) }
     return own.count > 1 ? own[0].revision : nil
   }

@@ -11,29 +11,29 @@ extension Comparison {
   /// it has such a key.
   mutating func compareHistories() throws {
     // A database that is only assumed to be from before a restore may have later writes.
-    let trusted = grouping.places.filter { place in
-      faults[place] == nil
-        && (!members[place].isFromBeforeRestore
-          || members[place].witnesses.damage.skippedRestore != nil)
+    let trusted = grouping.positions.filter { position in
+      faults[position] == nil
+        && (!members[position].isFromBeforeRestore
+          || members[position].reader.damage.skippedRestore != nil)
     }
-    for place in members.indices where !trusted.contains(place) {
-      guard seat(of: place) != nil else {
-        if try isCopyWithOwnData(place, besides: trusted) { addRival(place) }
+    for position in members.indices where !trusted.contains(position) {
+      guard seat(of: position) != nil else {
+        if try isCopyWithOwnData(position, besides: trusted) { addRival(position) }
         continue
       }
-      let own = members[place].database?.isWhole == true ? members[place] : nil
+      let own = members[position].database?.isWhole == true ? members[position] : nil
       let keys = try self.keys(onlyIn: own, besides: [trusted])
-      self.ownKeys[place] = keys
+      self.ownKeys[position] = keys
       let isApart =
-        !grouping.places.contains(place)
-        || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
-      if isApart, keys?.isEmpty != true { addRival(place) }
+        !grouping.positions.contains(position)
+        || members[position].lastEntry.term <= 1 && members[position].hasSoundDatabase
+      if isApart, keys?.isEmpty != true { addRival(position) }
     }
-    for place in trusted where !members[place].hasSoundDatabase {
-      ownKeys[place] = try keysAfterFork(of: place, besides: trusted)
+    for position in trusted where !members[position].hasSoundDatabase {
+      ownKeys[position] = try keysAfterFork(of: position, besides: trusted)
     }
-    for place in grouping.places where try mayBeRestoredSinceCopy(place) {
-      rivals = (rivals.isEmpty ? [grouping.places] : rivals) + [[place]]
+    for position in grouping.positions where try mayBeRestoredSinceCopy(position) {
+      rivals = (rivals.isEmpty ? [grouping.positions] : rivals) + [[position]]
     }
     try separateForkedDirectories(from: trusted)
     try separateForkedBackups()
@@ -42,11 +42,11 @@ extension Comparison {
     try moveLaterBackups()
     try placeDatabases()
     let groups = rivalGroups
-    guard groups.count > 1, !grouping.places.isEmpty else { return }
+    guard groups.count > 1, !grouping.positions.isEmpty else { return }
     for group in groups {
       let others = groups.filter { $0 != group }
       let (source, entries) = (
-        members[group[0]].witnesses, try unappliedEntries(of: group, besides: others)
+        members[group[0]].reader, try unappliedEntries(of: group, besides: others)
       )
       var found =
         try keys(onlyIn: newestDatabase(of: group), besides: others).map {
@@ -77,25 +77,26 @@ extension Comparison {
   /// Returns whether a group has the same history as another group, and is only behind it.
   private func isEarlierState(_ group: [Int], of others: [[Int]]) throws -> Bool {
     let own = members[group[0]]
-    guard let last = try own.witnesses.log().entries.last(where: { $0.hash != 0 }),
+    guard let last = try own.reader.log().entries.last(where: { $0.hash != 0 }),
       group.allSatisfy({ faults[$0] == nil && !differingRows.contains($0) && members[$0].isSound })
     else { return false }
     return try others.map { members[$0[0]] }.contains { other in
-      try other.lastEntry > own.lastEntry && !Kinship(own.witnesses, other.witnesses).isConflict
-        && other.witnesses.log().entry(at: last.index)?.hash == last.hash
+      try other.lastEntry > own.lastEntry && !SourceRelation(own.reader, other.reader).isConflict
+        && other.reader.log().entry(at: last.index)?.hash == last.hash
     }
   }
 
   /// Returns the keys that a damaged database has written after its fork from the other members.
-  private func keysAfterFork(of place: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
-    let own = members[place].witnesses
+  private func keysAfterFork(of position: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
+    let own = members[position].reader
     let sound = trusted.filter { members[$0].hasSoundDatabase && members[$0].log != nil }
-    guard let newest = newestDatabase(of: sound)?.witnesses,
+    guard let newest = newestDatabase(of: sound)?.reader,
       // Damage can look like a fork, so also require that its WAL ends in an older term.
-      members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0,
-      case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked
+      members[position].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0,
+      case let relative = try RelatedSources(newest, [own]).relatives[0],
+      relative.relation.kind == .forked
     else { return nil }
-    let (served, shared) = (try newest.liveRows(at: .max), relative.kinship.sharedRevision ?? 0)
+    let (served, shared) = (try newest.liveRows(at: .max), relative.relation.sharedRevision ?? 0)
     let known = Set(try newest.log().writes.map(\.content))
     let rows = try own.rows().rows.filter {
       $0.isIntact && $0.sum.main > shared && !$0.isTombstone && !known.contains($0.content)
@@ -108,32 +109,32 @@ extension Comparison {
   /// Whether a damaged, restored member has writes that its seemingly newer copy may lack.
   ///
   /// A restore resets the raft index, so the copy with the higher index may be the older one.
-  private func mayBeRestoredSinceCopy(_ place: Int) throws -> Bool {
-    let own = members[place]
-    guard case .olderCopy(let other) = grouping.standings[place], !own.isSound,
-      own.log?.isRestored == true, !rivals.contains([place]),
-      let last = try own.witnesses.log().writes.last(where: { $0.kind == .put }),
-      case let copy = members[other].witnesses
+  private func mayBeRestoredSinceCopy(_ position: Int) throws -> Bool {
+    let own = members[position]
+    guard case .olderCopy(let other) = grouping.standings[position], !own.isSound,
+      own.log?.isRestored == true, !rivals.contains([position]),
+      let last = try own.reader.log().writes.last(where: { $0.kind == .put }),
+      case let copy = members[other].reader
     else { return false }
     return try !copy.log().writes.contains { $0.content == last.content }
-      && Lineage(own.witnesses, [copy]).relatives[0].use != .everything
+      && RelatedSources(own.reader, [copy]).relatives[0].use != .everything
   }
 
   /// Whether a directory only looks like an older copy of a member, and has data that all others lack.
-  private func isCopyWithOwnData(_ place: Int, besides trusted: [Int]) throws -> Bool {
-    guard case .olderCopy = grouping.standings[place], faults[place] != nil,
-      members[place].database?.isWhole == true, !rivals.joined().contains(place)
+  private func isCopyWithOwnData(_ position: Int, besides trusted: [Int]) throws -> Bool {
+    guard case .olderCopy = grouping.standings[position], faults[position] != nil,
+      members[position].database?.isWhole == true, !rivals.joined().contains(position)
     else { return false }
-    return try keys(onlyIn: members[place], besides: [trusted])?.isEmpty == false
-      || !buckets(onlyIn: [place], besides: [trusted]).isEmpty
+    return try keys(onlyIn: members[position], besides: [trusted])?.isEmpty == false
+      || !buckets(onlyIn: [position], besides: [trusted]).isEmpty
   }
 
   /// Finds the keys whose rows differ between copies of one history; later writes do not count.
   private mutating func compareCopies() throws {
     let groups = rivalGroups
-    guard groups.count > 1, !grouping.places.isEmpty else { return }
+    guard groups.count > 1, !grouping.positions.isEmpty else { return }
     report.isOneHistory = true
-    let sources = groups.map { newestDatabase(of: $0)?.witnesses }
+    let sources = groups.map { newestDatabase(of: $0)?.reader }
     for (group, source) in zip(groups, sources) {
       let keys = try source.map { own in
         let others = sources.compactMap { $0 }.filter { $0 !== own }
@@ -165,29 +166,29 @@ extension Comparison {
   ///
   /// As a history of its own, it would hide the keys that only the two have.
   private mutating func placeDatabases() throws {
-    for place in members.indices where grouping.standings[place] == .database {
+    for position in members.indices where grouping.standings[position] == .database {
       let groups = rivalGroups
-      let isApart = groups.contains([place])
-      let isLeftOut = !groups.joined().contains(place)
+      let isApart = groups.contains([position])
+      let isLeftOut = !groups.joined().contains(position)
       guard groups.count > 1, isApart || isLeftOut else { continue }
       // A backup that a WAL has refuted may be corrupt, so it only joins a directory without a WAL.
-      let takesAny = isApart || members[place].parts.layout.kind == .dataDir
+      let takesAny = isApart || members[position].parts.layout.kind == .dataDir
       let own = try groups.filter { group in
         // A database with conflicting rows must not join the group that it conflicts with.
-        try !(faults[place] != nil && group.contains(where: hasComparableRows))
+        try !(faults[position] != nil && group.contains(where: hasComparableRows))
           && group.contains {
-            try $0 != place && (takesAny || isDirectoryWithoutID($0))
-              && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog
+            try $0 != position && (takesAny || isDirectoryWithoutID($0))
+              && SourceRelation(members[$0].reader, members[position].reader).sharesLog
           }
       }
       let withMembers = own.filter { !$0.allSatisfy { members[$0].parts.layout.isSealable } }
       let ofBackups = try own.first { group in
         try !group.contains {
-          try Kinship(members[$0].witnesses, members[place].witnesses).isConflict
+          try SourceRelation(members[$0].reader, members[position].reader).isConflict
         }
       }
       if withMembers.count <= 1, let group = withMembers.first ?? ofBackups {
-        rivals.append(group + [place])
+        rivals.append(group + [position])
       }
     }
   }
@@ -196,18 +197,18 @@ extension Comparison {
   ///
   /// Otherwise members that were restored from an older backup would seem to have its keys.
   private mutating func moveLaterBackups() throws {
-    for (place, backup) in members.enumerated() where backup.parts.layout.isSealable {
+    for (position, backup) in members.enumerated() where backup.parts.layout.isSealable {
       let groups = rivalGroups
       let newest = groups.map { newestDatabase(of: $0.filter { members[$0].log != nil }) }
-      guard let own = groups.firstIndex(where: { $0.contains(place) }),
+      guard let own = groups.firstIndex(where: { $0.contains(position) }),
         let revision = backup.database?.revision,
         newest[own]?.database?.revision ?? .max < revision,
         let other = try newest.firstIndex(where: { member in
           guard let member, member.database?.revision ?? 0 >= revision else { return false }
-          return try Kinship(member.witnesses, backup.witnesses).kind == .same
+          return try SourceRelation(member.reader, backup.reader).kind == .same
         })
       else { continue }
-      rivals.append(groups[other] + [place])
+      rivals.append(groups[other] + [position])
     }
   }
 
@@ -215,10 +216,10 @@ extension Comparison {
   ///
   /// - Returns: The keys; nil if a group has no database that can be read.
   private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
-    guard let own = own?.witnesses, !others.isEmpty else { return nil }
+    guard let own = own?.reader, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
     for group in others where !rows.isEmpty {
-      guard let other = newestDatabase(of: group)?.witnesses else { return nil }
+      guard let other = newestDatabase(of: group)?.reader else { return nil }
       let (theirs, pending) = (try other.liveRows(at: .max), try own.keysAppliedByOne(of: other))
       rows = rows.filter { theirs[$0]?.isSame(as: $1) != true && !pending.contains($0) }
     }
@@ -228,8 +229,8 @@ extension Comparison {
 
   /// Returns which of the lease, user and role buckets have an item that only this group has.
   private func buckets(onlyIn group: [Int], besides others: [[Int]]) throws -> [EtcdBucket] {
-    guard let own = newestDatabase(of: group)?.witnesses else { return [] }
-    let theirs = others.compactMap { newestDatabase(of: $0)?.witnesses }
+    guard let own = newestDatabase(of: group)?.reader else { return [] }
+    let theirs = others.compactMap { newestDatabase(of: $0)?.reader }
     return try [EtcdBucket.lease, .authUsers, .authRoles].filter { bucket in
       let known = try theirs.map { try $0.pairs(of: bucket).pairs }
       // The value of a lease changes with its remaining time.
@@ -246,7 +247,7 @@ extension Comparison {
   private func unappliedEntries(of group: [Int], besides others: [[Int]]) throws -> Set<UInt64> {
     let applied = newestDatabase(of: group)?.appliedIndex ?? 0
     let foreign = try entryHashes(of: others)
-    let entries = try members[group[0]].witnesses.log().entries
+    let entries = try members[group[0]].reader.log().entries
     return Set(entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index))
   }
 
@@ -255,7 +256,7 @@ extension Comparison {
   /// - Returns: The indexes; nil if the WALs share no entry, or if one of these entries is missing.
   private func entriesAfterFork(of group: [Int], from others: [[Int]]) throws -> Set<UInt64>? {
     let (member, foreign) = (members[group[0]], try entryHashes(of: others))
-    let log = try member.witnesses.log()
+    let log = try member.reader.log()
     guard let shared = log.entries.last(where: { $0.hash != 0 && foreign.contains($0.hash) }),
       let run = log.runs.last, run.contains(shared.index), run.upperBound >= member.appliedIndex
     else { return nil }
@@ -263,11 +264,11 @@ extension Comparison {
   }
 
   private func entryHashes(of groups: [[Int]]) throws -> Set<UInt64> {
-    Set(try groups.joined().flatMap { try members[$0].witnesses.log().entries.map(\.hash) })
+    Set(try groups.joined().flatMap { try members[$0].reader.log().entries.map(\.hash) })
   }
 
   /// Returns the keys written by the entries at the given indexes.
-  private func keys(of own: Set<UInt64>, in source: Witnesses) throws -> [[UInt8]] {
+  private func keys(of own: Set<UInt64>, in source: SourceReader) throws -> [[UInt8]] {
     let log = try source.log()
     let writes = log.writes.filter {
       own.contains($0.index) && $0.kind != .range && $0.kind != .revocation
@@ -277,17 +278,19 @@ extension Comparison {
   }
 
   /// Notes that a directory holds another history than the rest of the cluster.
-  mutating func addRival(_ place: Int) {
+  mutating func addRival(_ position: Int) {
     if rivals.isEmpty { rivals = [members.indices.filter(hasComparableRows)] }
-    rivals.append([place])
-    if grouping.places.contains(place) { differingRows.insert(place) }
+    rivals.append([position])
+    if grouping.positions.contains(position) { differingRows.insert(position) }
   }
 
   /// The directories of each history, the most up to date first, in the order of the command line.
   fileprivate var rivalGroups: [[Int]] {
     rivals.indices.map { number in
-      rivals[number].filter { place in !rivals[(number + 1)...].contains { $0.contains(place) } }
-        .ordered { members[$0].lastEntry > members[$1].lastEntry }
+      rivals[number].filter { position in
+        !rivals[(number + 1)...].contains { $0.contains(position) }
+      }
+      .ordered { members[$0].lastEntry > members[$1].lastEntry }
     }
     .filter { !$0.isEmpty }.ordered { $0.min() ?? 0 < $1.min() ?? 0 }
   }
@@ -295,24 +298,26 @@ extension Comparison {
   /// The one of some directories whose database has come furthest; nil if none is whole.
   ///
   /// A database of another WAL is skipped, unless its rows are why the member is a separate history.
-  func newestDatabase(of places: [Int]) -> ComparedMember? {
-    places.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
+  func newestDatabase(of positions: [Int]) -> ComparedMember? {
+    positions.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
       .map { members[$0] }.filter { $0.database?.isWhole == true && !$0.hasLostDatabase }
       .max { ($0.database?.revision ?? 0) < ($1.database?.revision ?? 0) }
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Returns the keys that have some hashes; a digest has only the hashes.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   func names(ofKeys hashes: Set<UInt64>) throws -> [[UInt8]] {
-    let names = report?.origin?.isConnected == false ? [:] : try Lineage(self, []).keys(hashes)
+    let names =
+      report?.origin?.isConnected == false
+      ? [:] : try SourceLookup(RelatedSources(self, [])).keys(hashes)
     return hashes.map { names[$0] ?? Self.name(ofHash: $0) }
   }
 
   /// Returns the keys that differ only because one database has not yet applied shared entries.
-  fileprivate func keysAppliedByOne(of other: Witnesses) throws -> Set<UInt64> {
+  fileprivate func keysAppliedByOne(of other: SourceReader) throws -> Set<UInt64> {
     let both = [self, other].ordered { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }
     guard let first = both[0].consistentIndex else { return [] }
     let (behind, ahead) = (try both[0].log(), try both[1].log())
@@ -330,7 +335,7 @@ extension Witnesses {
   }
 
   /// Returns the rows that differ in `other`, or are missing there although not compacted.
-  fileprivate func rows(differingFrom other: Witnesses) throws -> [HashedRow] {
+  fileprivate func rows(differingFrom other: SourceReader) throws -> [HashedRow] {
     let (theirs, last) = (try other.rows(), try other.revision())
     let live = Set(try liveRows(at: .max).values.map(\.revision))
     return try rows().rows.filter { row in

@@ -42,7 +42,7 @@ extension Comparison {
   }
 
   /// Whether an earlier repair can explain a missing row, or two different rows at one revision.
-  private func isExplainedByRepair(_ rows: [HashedRow], in old: Witnesses) throws -> Bool {
+  private func isExplainedByRepair(_ rows: [HashedRow], in old: SourceReader) throws -> Bool {
     if rows.count == 2 {
       // Damage changes only one of the two numbers.
       let (one, other) = (rows[0].numbers, rows[1].numbers)
@@ -50,8 +50,8 @@ extension Comparison {
         one.version != other.version, one.createRevision != other.createRevision
       else { return false }
     }
-    return try grouping.places.contains {
-      try members[$0].isSound && members[$0].witnesses.mayHaveGivenUp(rowsOf: old)
+    return try grouping.positions.contains {
+      try members[$0].isSound && EarlierRepair(members[$0].reader).mayHaveGivenUp(rowsOf: old)
     }
   }
 }

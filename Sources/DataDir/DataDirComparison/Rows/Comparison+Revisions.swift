@@ -16,17 +16,17 @@ extension Comparison {
 
   /// Reports databases whose revision does not fit those of the others.
   mutating func checkRevisions() {
-    while let (place, other, expected) = worstRevision() {
-      let revision = members[place].database?.revision ?? 0
-      faults[place] = "its revision does not fit its entries"
-      if members[place].hasSoundDatabase, members[other].hasSoundDatabase {
-        addRival(place)
+    while let (position, other, expected) = worstRevision() {
+      let revision = members[position].database?.revision ?? 0
+      faults[position] = "its revision does not fit its entries"
+      if members[position].hasSoundDatabase, members[other].hasSoundDatabase {
+        addRival(position)
       }
       add(
         .revisionsDiffer,
-        place,
-        index: members[place].appliedIndex,
-        observed: "revision \(revision) after entry \(members[place].appliedIndex)",
+        position,
+        index: members[position].appliedIndex,
+        observed: "revision \(revision) after entry \(members[position].appliedIndex)",
         expected: "\(expected), calculated from \(members[other].path)"
       )
     }
@@ -36,28 +36,28 @@ extension Comparison {
   ///
   /// No entry and no majority shows which backup is the right one.
   mutating func checkRestoredDatabases() throws {
-    let restored = grouping.places.filter {
+    let restored = grouping.positions.filter {
       faults[$0] == nil && members[$0].log?.isRestored == true
     }
-    let rivals = try restored.map { place in
-      let own = members[place].witnesses
+    let rivals = try restored.map { position in
+      let own = members[position].reader
       let apart = try restored.filter {
-        try $0 != place && own.wasRestoredApart(from: members[$0].witnesses)
+        try $0 != position && EarlierRestore(own).wasRestoredApart(from: members[$0].reader)
       }
-      return (place: place, apart: apart)
+      return (position: position, apart: apart)
     }
     guard
       let most = rivals.filter({ !$0.apart.isEmpty }).min(by: { $0.apart.count < $1.apart.count })
     else { return }
-    for place in most.apart {
-      faults[place] = "its revisions differ since the restore"
-      addRival(place)
+    for position in most.apart {
+      faults[position] = "its revisions differ since the restore"
+      addRival(position)
       add(
         .revisionsDiffer,
-        place,
-        index: members[place].appliedIndex,
+        position,
+        index: members[position].appliedIndex,
         observed: "another revision at the restore",
-        expected: "a restore of the same backup as \(members[most.place].path)",
+        expected: "a restore of the same backup as \(members[most.position].path)",
         consequence: "the members serve different keys or revisions, most likely because they were "
           + "restored from different backups"
       )
@@ -68,27 +68,27 @@ extension Comparison {
   ///
   /// The other checks miss this until the next write: they allow revisions to differ by one.
   mutating func checkDroppedWrites() throws {
-    let sound = grouping.places.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
+    let sound = grouping.positions.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
     for forced in sound.map({ members[$0] }) {
       guard let revision = forced.database?.revision,
-        forced.witnesses.report?.findings.contains(where: {
+        forced.reader.report?.findings.contains(where: {
           $0.problem == .overwrittenByForce && $0.severity == .warning
         }) == true
       else { continue }
-      for place in sound where faults[place] == nil && grouping.standings[place].isMember {
-        let (applied, log) = (members[place].appliedIndex, try members[place].witnesses.log())
+      for position in sound where faults[position] == nil && grouping.standings[position].isMember {
+        let (applied, log) = (members[position].appliedIndex, try members[position].reader.log())
         // A new member has consistent index 0 until its first backend commit.
-        guard let own = members[place].database?.revision, own < revision,
+        guard let own = members[position].database?.revision, own < revision,
           log.runs.contains(where: {
             $0.lowerBound <= max(applied, 1) && $0.upperBound >= forced.appliedIndex
           }),
           !log.writes.contains(where: { $0.index > applied && $0.index <= forced.appliedIndex })
         else { continue }
-        faults[place] = "it lacks a write that --force-new-cluster has dropped"
-        addRival(place)
+        faults[position] = "it lacks a write that --force-new-cluster has dropped"
+        addRival(position)
         add(
           .revisionsDiffer,
-          place,
+          position,
           index: forced.appliedIndex,
           observed: "revision \(own) after entry \(forced.appliedIndex)",
           expected: "revision \(revision), as in \(forced.path)"
@@ -99,37 +99,40 @@ extension Comparison {
 
   /// The directory that has errors or contradicts the most others, one of those, and the revision
   /// that would fit it.
-  private func worstRevision() -> (place: Int, other: Int, expected: String)? {
-    let places = grouping.places.filter { place in
+  private func worstRevision() -> (position: Int, other: Int, expected: String)? {
+    let positions = grouping.positions.filter { position in
       // Databases with wrong rows are included, because such errors are searched here.
-      faults[place] == nil && members[place].database?.isWhole == true
-        && members[place].appliedIndex > 0
+      faults[position] == nil && members[position].database?.isWhole == true
+        && members[position].appliedIndex > 0
     }
-    var misfits: [(place: Int, other: Int, expected: String)] = []
-    for place in places {
-      for other in places where other != place {
-        if let expected = expectedRevisions(of: place, from: other) {
-          misfits.append((place, other, expected))
+    var misfits: [(position: Int, other: Int, expected: String)] = []
+    for position in positions {
+      for other in positions where other != position {
+        if let expected = expectedRevisions(of: position, from: other) {
+          misfits.append((position, other, expected))
         }
       }
     }
-    func suspicion(_ place: Int) -> (Int, Int, Int) {
-      (members[place].hasSoundDatabase ? 0 : 1, misfits.count { $0.place == place }, place)
+    func suspicion(_ position: Int) -> (Int, Int, Int) {
+      (
+        members[position].hasSoundDatabase ? 0 : 1, misfits.count { $0.position == position },
+        position
+      )
     }
-    return misfits.max { suspicion($0.place) < suspicion($1.place) }
+    return misfits.max { suspicion($0.position) < suspicion($1.position) }
   }
 
   /// The revisions that would fit another database; nil if the database has one of them, or if no
   /// log has the entries in between.
-  private func expectedRevisions(of place: Int, from other: Int) -> String? {
-    guard let own = members[place].database, let base = members[other].database,
-      let witness = witness(between: place, other), let entries = logs[witness],
-      let log = members[witness].log, !log.hasOverwrites
+  private func expectedRevisions(of position: Int, from other: Int) -> String? {
+    guard let own = members[position].database, let base = members[other].database,
+      let evidence = evidence(between: position, other), let entries = logs[evidence],
+      let log = members[evidence].log, !log.hasOverwrites
     else { return nil }
-    let indexes = [members[place].appliedIndex, members[other].appliedIndex].sorted()
+    let indexes = [members[position].appliedIndex, members[other].appliedIndex].sorted()
     let (certain, most) = entries.revisionCount(after: indexes[0], through: indexes[1])
     let fewest = mayRefusePuts(log, own, base) ? 0 : certain
-    let isLater = members[place].appliedIndex >= members[other].appliedIndex
+    let isLater = members[position].appliedIndex >= members[other].appliedIndex
     let (lowest, highest) = isLater ? (fewest, most) : (-most, -fewest)
     // Revisions are never negative, so their difference does not overflow; a sum may.
     let distance = own.revision - base.revision
@@ -157,15 +160,18 @@ extension Comparison {
 
   /// A log that has every entry between the consistent indexes of two databases; nil if there is
   /// none.
-  func witness(between one: Int, _ other: Int) -> Int? {
+  func evidence(between one: Int, _ other: Int) -> Int? {
     let start = min(members[one].appliedIndex, members[other].appliedIndex)
     let end = max(members[one].appliedIndex, members[other].appliedIndex)
-    return grouping.places.first { place in
-      guard faults[place] == nil, let log = members[place].log, log.isWhole else { return false }
+    return grouping.positions.first { position in
+      guard faults[position] == nil, let log = members[position].log, log.isWhole else {
+        return false
+      }
       // Index before the first entry.
-      let first = logs[place]?.indexes?.lowerBound
-      let base = first.map { $0 - 1 } ?? members[place].lastEntry.index
-      return base <= start && members[place].lastEntry.index >= end && tails[place] ?? .max > end
+      let first = logs[position]?.indexes?.lowerBound
+      let base = first.map { $0 - 1 } ?? members[position].lastEntry.index
+      return base <= start && members[position].lastEntry.index >= end
+        && tails[position] ?? .max > end
     }
   }
 }

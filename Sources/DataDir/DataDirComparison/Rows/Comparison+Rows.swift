@@ -11,14 +11,14 @@ extension MemberComparer {
   /// Compares the rows of all databases of the cluster.
   func compareRows(_ state: inout Comparison) throws {
     var sides: [RowSide] = []
-    for place in state.members.indices where state.hasComparableRows(place) {
-      let member = state.members[place]
+    for position in state.members.indices where state.hasComparableRows(position) {
+      let member = state.members[position]
       guard let database = member.database else { continue }
-      guard database.isWhole, !member.witnesses.damage.lacksRestoredData else {
+      guard database.isWhole, !member.reader.damage.lacksRestoredData else {
         state.report.addUnproven("the rows of \(member.path): its database is damaged")
         continue
       }
-      sides.append(RowSide(position: place, source: member.witnesses, revision: database.revision))
+      sides.append(RowSide(position: position, source: member.reader, revision: database.revision))
     }
     guard sides.count > 1 else { return }
     let differences = try sides.differences()
@@ -33,16 +33,16 @@ extension MemberComparer {
   private func judge(_ difference: RowDifference, _ sides: [RowSide], _ state: inout Comparison)
     throws
   {
-    let (places, revision) = (
+    let (positions, revision) = (
       [difference.sides.first, difference.sides.second], difference.row.revision
     )
-    let both = places.compactMap { place in sides.first { $0.position == place } }
+    let both = positions.compactMap { position in sides.first { $0.position == position } }
     let holdings = try both.map { try $0.holding(at: revision) }
-    let witness = state.witness(for: places).map { state.members[$0] }
+    let logged = state.memberWithLog(for: positions).map { state.members[$0] }
     var evidence: [RowMakers.Evidence] = []
     // That an entry has made a row does not show whether a compaction had to remove it.
-    if let witness, !holdings.contains(.compacted) {
-      let makers = try RowMakers(log: witness.witnesses, both[0].source, both[1].source)
+    if let logged, !holdings.contains(.compacted) {
+      let makers = try RowMakers(log: logged.reader, both[0].source, both[1].source)
       evidence = holdings.map { $0.row.map(makers.evidence) ?? .unknown }
     }
     let all = try sides.map { ($0.position, try $0.holding(at: revision)) }
@@ -50,12 +50,12 @@ extension MemberComparer {
       difference,
       evidence: evidence,
       holdings: all,
-      isSound: zip(places, holdings).map { state.trusts($1, of: $0, among: all) },
+      isSound: zip(positions, holdings).map { state.trusts($1, of: $0, among: all) },
       mayVote: try !both[0].source.hasLeft(both[1].source)
     )
-    if let index = verdict.index, let witness {
+    if let index = verdict.index, let logged {
       (verdict.term, verdict.request) = (
-        witness.log?.term(at: index), try request(at: index, of: witness)
+        logged.log?.term(at: index), try request(at: index, of: logged)
       )
     }
     let named = verdict.holdings.first {
@@ -71,7 +71,7 @@ extension MemberComparer {
     let rivalCount = state.rivals.count
     state.take(verdict, at: revision, key: key, agreesAgain: agreesAgain)
     if state.rivals.count > rivalCount, verdict.proof == .none,
-      try Kinship(both[0].source, both[1].source).kind == .same
+      try SourceRelation(both[0].source, both[1].source).kind == .same
     {
       state.disputedCopyCount += 1
     }
@@ -79,7 +79,7 @@ extension MemberComparer {
 
   /// Describes the request of an entry; nil if the log is on another host.
   private func request(at index: UInt64, of member: ComparedMember) throws(FileError) -> String? {
-    guard !member.witnesses.isFar, let path = member.parts.layout.wal?.path else { return nil }
+    guard !member.reader.isFar, let path = member.parts.layout.wal?.path else { return nil }
     var request: String?
     var entries = LogEntries(try WALDirectory(fileSystem: fileSystem, path: path), in: fileSystem)
     try entries.forEach(progress: progress) { entry, payload in
@@ -141,16 +141,16 @@ extension [RowSide] {
     let both = (self[one].source, self[other].source)
     guard both.0.layout.isSealable || both.1.layout.isSealable else { return false }
     let (member, backup) = both.0.layout.isSealable ? (both.1, both.0) : both
-    let kinship = try Kinship(member, backup)
-    return try kinship.kind != .same && !kinship.forks(backup, insideLogOf: member)
+    let relation = try SourceRelation(member, backup)
+    return try relation.kind != .same && !relation.forks(backup, insideLogOf: member)
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Whether this member has another history than a backup; no number of backups then outvotes it.
-  fileprivate func hasLeft(_ backup: Witnesses) throws -> Bool {
+  fileprivate func hasLeft(_ backup: SourceReader) throws -> Bool {
     guard layout.kind == .dataDir, backup.layout.isSealable else { return false }
-    return try [.forked, .unrelated].contains(Kinship(self, backup).kind)
+    return try [.forked, .unrelated].contains(SourceRelation(self, backup).kind)
   }
 }
 
@@ -167,7 +167,7 @@ struct RowVerdict {
   }
 
   /// What each directory holds at the revision, with its position.
-  let holdings: [(place: Int, holding: RowHolding)]
+  let holdings: [(position: Int, holding: RowHolding)]
   /// Position of the directory that is probably right.
   private(set) var right: Int
   /// Position of the directory that is probably wrong.
@@ -184,7 +184,7 @@ struct RowVerdict {
   init(
     _ difference: RowDifference,
     evidence: [RowMakers.Evidence],
-    holdings: [(place: Int, holding: RowHolding)],
+    holdings: [(position: Int, holding: RowHolding)],
     isSound: [Bool],
     mayVote: Bool
   ) {
@@ -215,7 +215,7 @@ struct RowVerdict {
     if holding(right).zeroCount >= holding(wrong).zeroCount + 256 { swap(&right, &wrong) }
     guard mayVote else { return }
     let votes = [right, wrong].map { side in
-      let own = holdings.first { $0.place == side }?.holding
+      let own = holdings.first { $0.position == side }?.holding
       return holdings.count { $0.holding == own }
     }
     guard votes[0] != votes[1] else { return }
@@ -224,46 +224,46 @@ struct RowVerdict {
   }
 
   /// What a directory holds at the revision.
-  func holding(_ place: Int) -> RowHolding {
-    holdings.first { $0.place == place }?.holding ?? .nothing
+  func holding(_ position: Int) -> RowHolding {
+    holdings.first { $0.position == position }?.holding ?? .nothing
   }
 }
 
 extension Comparison {
   /// Whether a database belongs to the cluster, so that its rows must be the same.
-  func hasComparableRows(_ place: Int) -> Bool {
-    guard faults[place] == nil else { return false }
-    switch grouping.standings[place] {
+  func hasComparableRows(_ position: Int) -> Bool {
+    guard faults[position] == nil else { return false }
+    switch grouping.standings[position] {
     case .voter, .learner, .olderCopy, .sameCopy, .removed, .unknown: return true
     case .secondHistory, .otherHistory, .foreign: return false
-    case .database: return grouping.places.isEmpty || listsKnownMember(place)
+    case .database: return grouping.positions.isEmpty || listsKnownMember(position)
     }
   }
 
   /// Whether a database lists a member of the cluster, as a backup that was taken from it does.
-  func listsKnownMember(_ place: Int) -> Bool {
-    let own = (members[place].database?.pairs(.members) ?? []).map {
+  func listsKnownMember(_ position: Int) -> Bool {
+    let own = (members[position].database?.pairs(.members) ?? []).map {
       String(decoding: $0.key, as: UTF8.self)
     }
     return !Set(grouping.roster.members.map(\.idText)).isDisjoint(with: own)
   }
 
   /// Whether a row has a vote; in a database with wrong rows, a sound source must have it too.
-  fileprivate func trusts(_ holding: RowHolding, of place: Int, among all: [(Int, RowHolding)])
+  fileprivate func trusts(_ holding: RowHolding, of position: Int, among all: [(Int, RowHolding)])
     -> Bool
   {
-    guard !members[place].hasSoundDatabase else { return true }
-    let damage = members[place].witnesses.damage
+    guard !members[position].hasSoundDatabase else { return true }
+    let damage = members[position].reader.damage
     return holding.row?.isIntact == true && !damage.isMixed && !damage.contradictsLog
       && all.contains { $1 == holding && members[$0].hasSoundDatabase }
   }
 
   /// The best log to check some databases: of the logs that reach their consistent indexes, the one
   /// that begins first.
-  fileprivate func witness(for places: [Int]) -> Int? {
-    let applied = places.map { members[$0].appliedIndex }.max() ?? 0
-    return grouping.places.filter { place in
-      faults[place] == nil && members[place].log?.lastIndex ?? 0 >= applied
+  fileprivate func memberWithLog(for positions: [Int]) -> Int? {
+    let applied = positions.map { members[$0].appliedIndex }.max() ?? 0
+    return grouping.positions.filter { position in
+      faults[position] == nil && members[position].log?.lastIndex ?? 0 >= applied
     }.min {
       (members[$0].log?.firstIndex ?? .max, $0) < (members[$1].log?.firstIndex ?? .max, $1)
     }
@@ -284,12 +284,12 @@ extension Comparison {
   /// the difference.
   fileprivate mutating func take(
     _ verdict: RowVerdict,
-    at place: Revision,
+    at row: Revision,
     key: [UInt8],
     agreesAgain: Bool
   ) {
     let (right, wrong) = (verdict.right, verdict.wrong)
-    let revision = place.description
+    let revision = row.description
     faults[wrong] = "its rows are wrong from revision \(revision) on"
     let isRefuted = verdict.proof == .log || !members[wrong].hasSoundDatabase
     if !isRefuted, verdict.proof == .none || !agreesAgain { addRival(wrong) }
@@ -307,12 +307,12 @@ extension Comparison {
       .rowsDiffer,
       wrong,
       index: verdict.index,
-      revision: Place.Row(place),
+      revision: Place.Row(row),
       key: .text(key, limit: 120),
       observed: words.own,
       expected: "\(words.other), as in \(members[right].path)"
         + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right"),
-      consequence: members[wrong].parts.layout.kind == .backup && !grouping.places.isEmpty
+      consequence: members[wrong].parts.layout.kind == .backup && !grouping.positions.isEmpty
         ? "a restore of this backup gives other data than the members have; if it is of an earlier "
           + "cluster or an abandoned history, verify again without it" : nil
     )
@@ -322,16 +322,16 @@ extension Comparison {
       index: verdict.index,
       term: verdict.term,
       request: verdict.request,
-      holdings: verdict.holdings.map { place, holding in
-        let pair = RowHolding.words(holding, verdict.holding(place == right ? wrong : right))
-        return MembersReport.Divergence.Holding(path: members[place].path, text: pair.own)
+      holdings: verdict.holdings.map { position, holding in
+        let pair = RowHolding.words(holding, verdict.holding(position == right ? wrong : right))
+        return MembersReport.Divergence.Holding(path: members[position].path, text: pair.own)
       },
       wrongPaths: verdict.proof == .none ? [] : [members[wrong].path],
       proof: proof
     )
-    if report.firstDivergence == nil || isFirst(place) {
+    if report.firstDivergence == nil || isFirst(row) {
       report.firstDivergence = divergence
-      firstRevision = place
+      firstRevision = row
     }
   }
 

@@ -9,7 +9,7 @@ struct RowSide: Sendable {
   /// Position of the directory in ``Comparison/members``.
   var position: Int
   /// Its rows.
-  var source: Witnesses
+  var source: SourceReader
   /// The current revision.
   var revision: Int64
 
@@ -45,7 +45,7 @@ struct RowSide: Sendable {
     let oldest = rows.min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) }
     // After a fork, one side may have deleted and compacted a row that both once had.
     guard let oldest, own[oldest.content.key] == nil || theirs[oldest.content.key] == nil,
-      case .otherRow(let fork) = try Kinship(source, other.source).witness
+      case .otherRow(let fork) = try SourceRelation(source, other.source).evidence
     else { return oldest }
     return rows.filter { $0.sum.main == fork }
       .min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) } ?? oldest

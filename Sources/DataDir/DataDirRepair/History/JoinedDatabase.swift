@@ -20,7 +20,7 @@ internal import SchemaFormat
 /// The other buckets come from the newest state of the database in which they are whole.
 package struct JoinedDatabase: Sendable {
   /// The source with the damaged database.
-  let source: Witnesses
+  let source: SourceReader
   /// Raft index of the last entry that the database has applied.
   package let consistentIndex: UInt64
   /// Raft term of that entry; nil if it is not stored.
@@ -43,19 +43,19 @@ package struct JoinedDatabase: Sendable {
   ///
   /// - Parameters:
   ///   - damaged: The source with the damaged database.
-  ///   - lineage: All sources.
+  ///   - related: All sources.
   ///   - fileSystem: File system of these.
   ///   - progress: Receives the number of bytes written.
   /// - Throws: ``RepairRefusal`` if no page has the consistent index, `FileError` if a file cannot
   ///   be read.
   /// - Complexity: O(*n*) in the bytes of the files
   package init(
-    _ damaged: Witnesses,
-    in lineage: Lineage,
+    _ damaged: SourceReader,
+    in related: RelatedSources,
     on fileSystem: any FileSystem,
     progress: any ProgressSink = SilentProgress()
   ) throws {
-    func trees(of source: Witnesses) throws -> [SalvageTree] {
+    func trees(of source: SourceReader) throws -> [SalvageTree] {
       guard let path = source.layout.database?.path, try fileSystem.exists(path) else { return [] }
       return try RootSearch(path: path, source.damage, fileSystem: fileSystem).trees()
     }
@@ -67,21 +67,21 @@ package struct JoinedDatabase: Sendable {
     // The term of the entry has a checksum, and that in the database has none.
     term = root.term.map { damaged.report?.parts?.wal?.term(at: index) ?? $0 }
     compacted = min(root.compactRevision, damaged.damage.compactRevisionMax)
-    let history = try lineage.history().guessed(through: index, in: damaged)
+    let history = try related.history().guessed(through: index, in: damaged)
     rows = try JoinedRows(
       history,
-      of: lineage,
+      of: related,
       at: history.moment(afterEntry: index),
       compacted: compacted,
       keeping: damaged
     )
     revision = max(rows.lastRevision, compacted)
-    let peers = try lineage.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
+    let peers = try related.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }
     try readBuckets(from: [root] + level + Array(own.dropFirst()))
-    let origins = lineage.relatives.filter { $0.use == .origin(isProven: true) }.map(\.source)
+    let origins = related.relatives.filter { $0.use == .origin(isProven: true) }.map(\.source)
     try addLeasesOfKeys(
-      from: damaged.pairs(of: .lease).isWhole ? [] : [damaged] + lineage.logs + origins,
+      from: damaged.pairs(of: .lease).isWhole ? [] : [damaged] + related.logs + origins,
       replacesRest: damaged.isDamaged && level.isEmpty
     )
     mendMarks()
@@ -91,7 +91,7 @@ package struct JoinedDatabase: Sendable {
   ///
   /// A lease with attached keys is not revoked, so any old copy of its row can be used. With
   /// `replacesRest`, a lease that no source has gets a placeholder.
-  private mutating func addLeasesOfKeys(from sources: [Witnesses], replacesRest: Bool) throws {
+  private mutating func addLeasesOfKeys(from sources: [SourceReader], replacesRest: Bool) throws {
     guard replacesRest || !sources.isEmpty else { return }
     let newest = Dictionary(try rows.hashedRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
     var missing = Set(

@@ -46,7 +46,7 @@ struct JoinedRows: Sendable {
   ///
   /// - Parameters:
   ///   - history: The history; where it is in doubt, each key gets its last certain version.
-  ///   - lineage: The sources of the history.
+  ///   - related: The sources of the history.
   ///   - end: The moment that the rows lead to.
   ///   - compacted: The compact revision; nil for the keys of that moment alone.
   ///   - tree: A database whose rows stay if its compaction has not removed them yet; nil for none.
@@ -54,24 +54,24 @@ struct JoinedRows: Sendable {
   /// - Complexity: O(*n* log *n*) in the rows; keeps the values that only the log has
   init(
     _ history: KnownHistory,
-    of lineage: Lineage,
+    of related: RelatedSources,
     at end: KnownHistory.Moment,
     compacted: Int64? = nil,
-    keeping tree: Witnesses? = nil
+    keeping tree: SourceReader? = nil
   ) throws {
     let last = end.revisions.upperBound
     (known, self.compacted) = (history.rows, compacted ?? last)
     let start = compacted.map { history.moment(atRevision: min($0, last)) } ?? end
-    var made = try takeKeys(of: history, proven: try lineage.history(), at: start, keeping: tree)
+    var made = try takeKeys(of: history, proven: try related.history(), at: start, keeping: tree)
     if self.compacted < last {
       let later = self.compacted + 1...last
       rows += known.positions(in: later).filter { !history.isReplaced($0) }.map(row(copying:))
-      made += try lostChanges(in: later, history, lineage)
+      made += try lostChanges(in: later, history, related)
     }
     place(made)
     dropDeletedKeys(of: history, at: end)
     mendChains(history)
-    puts = try lineage.puts(
+    puts = try SourceLookup(related).puts(
       Set(rows.lazy.filter { $0.copy == nil && !$0.at.isTombstone }.map(\.content))
     )
     for row in rows {
@@ -79,7 +79,7 @@ struct JoinedRows: Sendable {
         counts.log += 1
         continue
       }
-      if known.source(at: copy) !== tree ?? lineage.own {
+      if known.source(at: copy) !== tree ?? related.own {
         counts.others += 1
       } else if known[copy].isReached {
         counts.own += 1
@@ -99,7 +99,7 @@ struct JoinedRows: Sendable {
     of history: KnownHistory,
     proven: KnownHistory,
     at moment: KnownHistory.Moment,
-    keeping tree: Witnesses?
+    keeping tree: SourceReader?
   ) throws -> [Row] {
     let old = try tree?.rows().rows.prefix { $0.sum.main <= moment.revisions.upperBound } ?? []
     let reached = Set(old.lazy.filter(\.isReached).map(\.revision))
@@ -135,7 +135,7 @@ struct JoinedRows: Sendable {
   private mutating func lostChanges(
     in revisions: ClosedRange<Int64>,
     _ history: KnownHistory,
-    _ lineage: Lineage
+    _ related: RelatedSources
   ) throws -> [Row] {
     var lost: [Row] = []
     history.forEachLostChange(in: revisions) { main, position, keys in
@@ -145,7 +145,9 @@ struct JoinedRows: Sendable {
         Row(at: at, content: at.isTombstone ? .init(keyHash: key) : write.content, write: position)
       }
     }
-    names = try lineage.keys(Set(lost.lazy.filter(\.at.isTombstone).map(\.content.key)))
+    names = try SourceLookup(related).keys(
+      Set(lost.lazy.filter(\.at.isTombstone).map(\.content.key))
+    )
     return lost.ordered { left, right in
       guard left.write == right.write else { return left.write ?? 0 < right.write ?? 0 }
       return (names[left.content.key] ?? []).lexicographicallyPrecedes(

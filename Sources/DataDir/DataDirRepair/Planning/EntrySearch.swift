@@ -31,19 +31,19 @@ struct LaterEntries {
 /// Finds the entries that follow a database, in the pooled WALs of one history.
 struct EntrySearch {
   private let start: UInt64
-  private let lineage: Lineage
+  private let related: RelatedSources
   private let own: LogFacts?
   private let logs: [LogFacts]
 
   /// - Throws: `FileError` if a WAL cannot be read.
   init(after start: UInt64, in pool: SourcePool) throws {
-    (self.start, lineage) = (start, pool.lineage)
+    (self.start, related) = (start, pool.related)
     (own, logs) = (try pool.all()[0].log, try pool.logs().filter { $0.reader != nil })
   }
 
   /// Returns those up to the member's last entry that counts; other WALs fill its holes.
   func ofOwnLog() throws -> LaterEntries {
-    let end = try lineage.firstOverwrittenIndex() ?? .max
+    let end = try related.firstOverwrittenIndex() ?? .max
     var found = own.flatMap { entries(endingIn: $0, before: end) } ?? LaterEntries(after: start)
     if found.run.pieces.contains(where: {
       $0.log.path != own?.path && $0.indexes.upperBound > start
@@ -95,6 +95,6 @@ struct EntrySearch {
   }
 
   private func report(of log: LogFacts) -> TargetReport? {
-    lineage.logs.first { $0.layout.wal?.path == log.path }?.report
+    related.logs.first { $0.layout.wal?.path == log.path }?.report
   }
 }

@@ -1,11 +1,9 @@
-internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
-internal import RepairProof
 internal import Replay
 
 /// The decision to keep only the database or only the WAL, because they have different histories.
@@ -21,7 +19,7 @@ struct HistoryChoice {
     /// The file system without the other part.
     let files: any FileSystem
     /// What the further sources can give to the kept part.
-    var lineage: Lineage
+    var related: RelatedSources
     /// The replay that was part of its check; nil if there is none.
     var replay: FinishedReplay?
   }
@@ -36,7 +34,18 @@ struct HistoryChoice {
   let keepsWrongBackup: Bool
 }
 
-extension PlanSearch {
+/// Tells whether the database and the WAL of the member have diverged, and chooses one of them.
+struct HistoryChooser {
+  private let input: RepairInput
+
+  private var report: TargetReport { input.report }
+  private var parts: DirectoryParts { input.parts }
+  private var related: RelatedSources { input.related }
+  private var goal: RepairGoal { input.goal }
+  private var peers: [Source] { input.peers }
+
+  init(_ input: RepairInput) { self.input = input }
+
   /// Chooses the database or the WAL if they have diverged or `--keep` is given; otherwise nil.
   ///
   /// - Parameter view: Verifies the directory without some of its files.
@@ -45,11 +54,11 @@ extension PlanSearch {
   func historyChoice(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> (
     HistoryChoice, HistoryChoice.View
   )? {
-    guard scope == .everything, report.kind == .dataDir else { return nil }
+    guard input.scope == .everything, report.kind == .dataDir else { return nil }
     let asked = goal.keptHistory
     let isWrongBackup = try isWrongBackup()
     let isProven =
-      try lineage.own.damage.hasOtherHistory || isWrongBackup || isRefutedBySource(view)
+      try related.own.damage.hasOtherHistory || isWrongBackup || isRefutedBySource(view)
     guard asked != nil || isProven else { return nil }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
@@ -57,10 +66,10 @@ extension PlanSearch {
     }
     // An export has rows of the WAL too, but no consistent index.
     let isExport = parts.backend?.isWhole == true && parts.backend?.consistentIndex ?? 0 == 0
-    let hasServed = try !isExport && lineage.own.overlap().endsInLog
+    let hasServed = try !isExport && related.own.overlap().endsInLog
     // The other members may serve the same rows, so only a comparison can decide.
-    if asked == nil, !isAlone, hasServed {
-      if changesMembers { return nil }
+    if asked == nil, !input.isAlone, hasServed {
+      if MembershipChange(input).changesMembers { return nil }
       guard isOutvotedBySoundMember else { throw RepairRefusal.othersMayServeRows }
     }
     func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
@@ -69,59 +78,50 @@ extension PlanSearch {
           part: part,
           isAsked: asked != nil,
           isProven: isProven,
-          lacksRestoredData: lineage.own.damage.lacksRestoredData
+          lacksRestoredData: related.own.damage.lacksRestoredData
         ),
-        whole: pool,
+        whole: input.pool,
         newLog: newLog,
         keepsWrongBackup: part == .database && asked == nil && isWrongBackup
       )
     }
     if asked != .database {
-      if !isAlone, !isProven, witnesses.isEmpty, let applied = lineage.own.consistentIndex,
+      if !input.isAlone, !isProven, input.peerLogs.isEmpty,
+        let applied = related.own.consistentIndex,
         applied > wal.lastValidIndex
       {
         throw RepairRefusal.wouldForget(DataLoss(.lost, .entries(wal.lastValidIndex + 1...applied)))
       }
       var ofLog = try view(without(.database))
-      if !hasServed { ofLog.lineage = try ofLog.lineage.withoutCopies(of: lineage.own) }
+      if !hasServed { ofLog.related = try ofLog.related.withoutCopies(of: related.own) }
       // With `--keep wal`, the operator names only backups that the WAL continues.
-      if asked == .wal, isAlone { try ofLog.lineage.adoptUnproven() }
-      if try asked == .wal || !isAlone || prefersLog(ofLog.lineage, hasServed: hasServed) {
+      if asked == .wal, input.isAlone { try ofLog.related.assumeUnproven() }
+      if try asked == .wal || !input.isAlone || prefersLog(ofLog.related, hasServed: hasServed) {
         return (choice(.wal), ofLog)
       }
     }
-    guard isAlone else { throw RepairRefusal.needsOwnLog }
+    guard input.isAlone else { throw RepairRefusal.needsOwnLog }
     // The later search has no WAL, and so cannot tell which voters have joined after its end.
-    if let reason = try objectionToBeingAlone() { throw reason }
+    if let reason = try LaterVoters(input).objectionToBeingAlone() { throw reason }
     let ofDatabase = choice(.database) { database, isLinked in
       // Once etcd has run on the database, the later entries are of its history.
       let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
-      return try continuedLog(after: database, takesEntries: hasServed && isOwn && isLinked)
+      return try LogContinuation(input, MembershipChange(input)).continuedLog(
+        after: database,
+        takesEntries: hasServed && isOwn && isLinked
+      )
     }
     var kept = try view(without(.wal))
-    kept.lineage = kept.lineage.withoutAdopted()
-    if !hasServed { kept.lineage = try kept.lineage.withoutStates(ofLogIn: lineage) }
+    kept.related = kept.related.withoutAssumed()
+    if !hasServed { kept.related = try kept.related.withoutStates(ofLogIn: related) }
     return (ofDatabase, kept)
-  }
-
-  /// Adds the choice of a history to a plan, with the losses of the other one.
-  func withChoice(_ plan: RepairPlan) throws -> RepairPlan {
-    guard let choice, case .repair(let steps, let promise) = plan.verdict else { return plan }
-    var plan = plan
-    (plan.verdict, plan.keptHistory) = (
-      .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
-    )
-    var claim = try claims.claim(of: plan, promise)
-    claim.setsLogAside = choice.kept.part == .database
-    try plan.take(claim, in: choice.whole)
-    return plan
   }
 
   /// Whether a sound member has applied the same entries, and no named member has foreign rows.
   ///
   /// A member that was down since before the fork is sound, too, and shows nothing.
   private var isOutvotedBySoundMember: Bool {
-    let applied = lineage.own.consistentIndex ?? 0
+    let applied = related.own.consistentIndex ?? 0
     return !peers.contains { $0.report.hasOtherHistory }
       && peers.contains {
         PeerLog($0, for: parts)?.lastEntry.index ?? 0 >= applied && $0.report.verdict != .errors
@@ -130,7 +130,7 @@ extension PlanSearch {
 
   /// Whether the database is a copied backup, and the WAL was begun with another one.
   private func isWrongBackup() throws -> Bool {
-    let own = lineage.own
+    let own = related.own
     return try own.damage.skippedRestore != nil && OriginFit(own, under: own)?.isRefuted == true
   }
 
@@ -138,32 +138,32 @@ extension PlanSearch {
   private func isRefutedBySource(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> Bool
   {
     guard report.verdict == .errors else { return false }
-    let isCopiedBackup = lineage.own.damage.skippedRestore != nil
-    let rivals = try lineage.relatives.indices.filter { place in
-      let relative = lineage.relatives[place]
-      if case .otherRow = relative.kinship.witness { return true }
-      // For a copied backup, `Kinship` compares only the WAL, so compare the rows here.
-      return try isCopiedBackup && lineage.own.hasOtherRow(than: relative.source)
+    let isCopiedBackup = related.own.damage.skippedRestore != nil
+    let rivals = try related.relatives.indices.filter { position in
+      let relative = related.relatives[position]
+      if case .otherRow = relative.relation.evidence { return true }
+      // For a copied backup, `SourceRelation` compares only the WAL, so compare the rows here.
+      return try isCopiedBackup && related.own.hasOtherRow(than: relative.source)
     }
-    guard !rivals.isEmpty, try isCopiedBackup || lineage.possibleFork()?.entry == 0 else {
+    guard !rivals.isEmpty, try isCopiedBackup || related.possibleFork()?.entry == 0 else {
       return false
     }
-    let ofLog = try view(without(.database)).lineage.relatives
+    let ofLog = try view(without(.database)).related.relatives
     return rivals.contains {
-      ofLog[$0].use == .everything && ofLog[$0].kinship.witness == .loggedRows
+      ofLog[$0].use == .everything && ofLog[$0].relation.evidence == .loggedRows
     }
   }
 
   /// Whether to keep the WAL by default, which needs all entries from index 1 or a backup.
-  private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
+  private func prefersLog(_ ofLog: RelatedSources, hasServed: Bool) throws -> Bool {
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
-    let isWhole = parts.backend?.isWhole == true && !lineage.own.damage.lacksRestoredData
+    let isWhole = parts.backend?.isWhole == true && !related.own.damage.lacksRestoredData
     if hasServed { return try hasBase && !isWhole || hasAppliedLogToBackup() }
-    if hasBase, try !isWhole || !lineage.own.overlap().hasSharedRow { return true }
+    if hasBase, try !isWhole || !related.own.overlap().hasSharedRow { return true }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
-    let last = try lineage.own.log().writes.last?.index ?? 0
+    let last = try related.own.log().writes.last?.index ?? 0
     return (hasBase || parts.wal?.beginsWithoutDatabase == true)
-      && last > lineage.own.consistentIndex ?? 0
+      && last > related.own.consistentIndex ?? 0
   }
 
   /// Whether etcd has replayed the old WAL on a restored backup, and no client used the result.
@@ -173,10 +173,10 @@ extension PlanSearch {
     // Only a restore takes a snapshot in term 1.
     guard parts.wal?.beginsWithoutDatabase == true, parts.wal?.isWhole == true,
       parts.snap?.files.contains(where: { $0.metadata?.term == 1 }) == true,
-      try !lineage.own.overlap().hasForeignRow
+      try !related.own.overlap().hasForeignRow
     else { return false }
     // A `mod_revision` above what the WAL alone can reach shows that a client read this database.
-    return try lineage.own.log().writes.enumerated().allSatisfy { count, write in
+    return try related.own.log().writes.enumerated().allSatisfy { count, write in
       write.expectedRevision ?? 0 <= count + 1
     }
   }

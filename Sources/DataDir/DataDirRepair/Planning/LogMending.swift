@@ -40,8 +40,8 @@ struct LogMending {
     /// Returns whether another segment has the same records wherever both can be read.
     func agrees(with other: Segment) -> Bool {
       records.allSatisfy { bytes, crc in
-        let place = other.records.partitioningIndex { $0.bytes.upperBound > bytes.lowerBound }
-        guard let theirs = other.records[place...].first, theirs.bytes.overlaps(bytes) else {
+        let position = other.records.partitioningIndex { $0.bytes.upperBound > bytes.lowerBound }
+        guard let theirs = other.records[position...].first, theirs.bytes.overlaps(bytes) else {
           return true
         }
         return theirs == (bytes, crc)
@@ -75,23 +75,23 @@ struct LogMending {
   /// Looks for records of the member's log in other sources.
   ///
   /// - Parameters:
-  ///   - lineage: The member, and the sources with a database or a log.
+  ///   - related: The member, and the sources with a database or a log.
   ///   - loose: Paths of single segments.
   ///   - fileSystem: File system of all.
   /// - Throws: `FileError` if a file cannot be read.
-  init(_ lineage: Lineage, loose: [String], on fileSystem: any FileSystem) throws {
+  init(_ related: RelatedSources, loose: [String], on fileSystem: any FileSystem) throws {
     self.fileSystem = fileSystem
-    guard let parts = lineage.own.report?.parts, let folder = parts.layout.wal?.path else { return }
+    guard let parts = related.own.report?.parts, let folder = parts.layout.wal?.path else { return }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       // Skip segments of other named members: using one would give two members the same id.
-      let taken = lineage.relatives.compactMap { $0.source.report?.parts?.wal?.metadata?.nodeID }
+      let taken = related.relatives.compactMap { $0.source.report?.parts?.wal?.metadata?.nodeID }
       let owners = parts.members.filter { !parts.needsOthers || !taken.contains($0.id) }
       guard try fileSystem.exists(folder), !owners.isEmpty || taken.isEmpty || !parts.needsOthers
       else { return }
       try begin(folder, with: loose, of: owners)
       return
     }
-    for relative in lineage.relatives where relative.use == .everything {
+    for relative in related.relatives where relative.use == .everything {
       guard let copy = relative.source.report?.parts, let theirs = copy.layout.wal?.path,
         copy.wal?.metadata != nil, copy.wal?.metadata == wal.metadata
       else { continue }
@@ -198,10 +198,10 @@ struct LogMending {
       else { return nil }
       return SegmentName(sequence: sequence - 1, firstIndex: sequence == 1 ? 0 : first)
     }
-    while let place = open.firstIndex(where: { name(of: $0) != nil }),
-      let name = name(of: open[place])
+    while let position = open.firstIndex(where: { name(of: $0) != nil }),
+      let name = name(of: open[position])
     {
-      let segment = open.remove(at: place)
+      let segment = open.remove(at: position)
       changes.substitutes[folder + "/" + name.fileName] = segment.path
       paths.append(segment.path)
       known.append((name.sequence, segment))

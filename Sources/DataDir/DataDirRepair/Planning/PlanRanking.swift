@@ -6,7 +6,7 @@ internal import RepairProof
 
 /// Guesses which of two plans with a loss is the better one; it has no say in their grades.
 struct PlanRanking {
-  let lineage: Lineage
+  let related: RelatedSources
 
   /// Returns whether a plan should take the place of one that was found earlier.
   func prefers(_ plan: RepairPlan, to other: RepairPlan) -> Bool {
@@ -21,7 +21,7 @@ struct PlanRanking {
   /// If two lose as much for certain, a database of this history is better than one that may be, and
   /// that better than one with gaps. Then it counts how many sources have other values.
   private func weight(of plan: RepairPlan) -> (Double, Int, Int, Double) {
-    let foreign = lineage.foreignPaths.flatMap {
+    let foreign = related.foreignPaths.flatMap {
       [DataLoss.Subject.rows(of: $0), .unusedSource($0)]
     }
     let sizes = DataLoss.sizes(of: plan.losses.filter { !foreign.contains($0.subject) })
@@ -39,7 +39,7 @@ struct PlanRanking {
   func isDoubt(_ loss: DataLoss, by proof: Proof) -> Bool {
     switch loss.subject {
     case .keptRows(.disputed):
-      !lineage.logs.dropFirst().contains {
+      !related.logs.dropFirst().contains {
         $0.layout.kind == .dataDir && $0.report?.parts?.backend?.isWhole == true
           && !dissenters(proof).contains($0.path)
       }
@@ -50,7 +50,7 @@ struct PlanRanking {
   }
 
   private func dissentWeight(_ proof: Proof) -> Int {
-    let all = [lineage.own] + lineage.relatives.map(\.source)
+    let all = [related.own] + related.relatives.map(\.source)
     return all.filter { dissenters(proof).contains($0.path) }.map(weight).reduce(0, +)
   }
 
@@ -59,8 +59,8 @@ struct PlanRanking {
   }
 
   /// A backup with a checksum may show the only member before its damage.
-  private func weight(of source: Witnesses) -> Int {
-    let isEarlier = source.consistentIndex ?? .max <= lineage.own.consistentIndex ?? 0
-    return source.isSealed && isEarlier && lineage.own.report?.parts?.members.count == 1 ? 2 : 1
+  private func weight(of source: SourceReader) -> Int {
+    let isEarlier = source.consistentIndex ?? .max <= related.own.consistentIndex ?? 0
+    return source.isSealed && isEarlier && related.own.report?.parts?.members.count == 1 ? 2 : 1
   }
 }

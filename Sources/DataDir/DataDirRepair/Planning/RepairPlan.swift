@@ -143,7 +143,7 @@ package struct RepairPlan: Sendable {
   /// The database before old rows were left out for a compaction; nil if there is none.
   var uncompacted: DatabaseSource?
   /// The rows and entries of what is repaired; nil without a proof.
-  var own: Witnesses?
+  var own: SourceReader?
   /// Reads the sources, also around bad sectors.
   let reader: any FileSystem
 

@@ -1,4 +1,3 @@
-internal import ByteCoding
 internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
@@ -6,9 +5,7 @@ package import Environment
 internal import Findings
 internal import Histories
 internal import ProofReading
-internal import RepairProof
 package import Replay
-internal import SchemaFormat
 internal import SnapFormat
 
 /// Plans the repair of a data directory, or of a single database.
@@ -91,21 +88,21 @@ package struct RepairPlanner<Runner: WorkRunner> {
     let kinds: [TargetKind] =
       goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind),
-      var own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
+      var own = try SourceReader(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
     let others = others + (try leftovers(of: report, beside: others, goal))
     let audit = ReplayAudit(fileSystem, runner: runner, showsContents: false, progress: progress)
     let sources = try others.map { other in
-      try Witnesses(other, on: fileSystem, runner: runner, progress: progress)
+      try SourceReader(other, on: fileSystem, runner: runner, progress: progress)
         .map { $0.layout == own.layout ? [] : try audit.parts(of: $0, beside: own) } ?? []
     }
     let relatives = Array(sources.joined())
-    var lineage = try Lineage(own, relatives)
-    let backup = try BaseBackup(lineage)
+    var related = try RelatedSources(own, relatives)
+    let backup = try BaseBackup(related)
     own = try audit.compare(own, with: backup).member
-    if own !== lineage.own { lineage = try Lineage(own, relatives) }
+    if own !== related.own { related = try RelatedSources(own, relatives) }
     let loose = others.filter { $0.kind == .segment }.map(\.path)
-    let mending = try LogMending(lineage, loose: loose, on: fileSystem)
+    let mending = try LogMending(related, loose: loose, on: fileSystem)
     func view(_ changes: FileChanges) throws -> HistoryChoice.View {
       var all = mending.changes
       all.add(changes)
@@ -114,15 +111,15 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var files: any FileSystem = fileSystem
     if !mending.changes.isEmpty {
       let mended = try view(FileChanges())
-      (files, lineage, finished) = (mended.files, mended.lineage, mended.replay)
+      (files, related, finished) = (mended.files, mended.related, mended.replay)
     }
     let unmended = mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd
-    var search = try search(lineage, backup, loose, unmended: unmended, on: files, &finished, goal)
+    var input = try input(related, backup, loose, unmended: unmended, on: files, &finished, goal)
     var plan: RepairPlan
     do {
-      if case (let choice, var kept)? = try search.historyChoice(view) {
-        search = try self.search(
-          kept.lineage,
+      if case (let choice, var kept)? = try HistoryChooser(input).historyChoice(view) {
+        input = try self.input(
+          kept.related,
           backup,
           loose,
           unmended: unmended,
@@ -130,17 +127,18 @@ package struct RepairPlanner<Runner: WorkRunner> {
           &kept.replay,
           goal
         )
-        search.choice = choice
+        input.choice = choice
       }
+      var search = PlanSearch(input)
       plan = try search.result()
     } catch let reason as RepairRefusal {
-      plan = search.refused(reason)
+      plan = input.refused(reason)
     }
     plan.add(mending)
     (plan.goal, plan.otherReports) = (goal, others)
-    plan.sources = try zip(others, sources).map {
-      try plan.use(of: $0, $1, in: search.lineage, mending)
-    }
+    plan.sources = try zip(others, sources).map(
+      SourceUses(plan: plan, related: input.related, mending: mending).use
+    )
     plan.sources += report.digests.map { digest in
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
@@ -172,9 +170,9 @@ package struct RepairPlanner<Runner: WorkRunner> {
 
   /// Verifies a directory again, as it would be after some changes.
   private func view(
-    of own: Witnesses,
+    of own: SourceReader,
     with changes: FileChanges,
-    beside others: [Witnesses],
+    beside others: [SourceReader],
     _ backup: BaseBackup?
   ) throws
     -> HistoryChoice.View
@@ -191,31 +189,31 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var paths = own.report?.digests.map(\.path) ?? []
     let digests = try Digest.take(from: &paths, on: fileSystem)
     try report.prove(by: digests, on: files, runner: runner, progress: progress)
-    let changed = try Witnesses(report, on: files, runner: runner, progress: progress) ?? own
+    let changed = try SourceReader(report, on: files, runner: runner, progress: progress) ?? own
     return HistoryChoice.View(
       files: files,
-      lineage: try Lineage(changed, others),
+      related: try RelatedSources(changed, others),
       replay: replay.take()
     )
   }
 
-  private func search(
-    _ lineage: Lineage,
+  private func input(
+    _ related: RelatedSources,
     _ backup: BaseBackup?,
     _ segments: [String],
     unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
-  ) throws -> PlanSearch {
-    var (replay, lineage) = (finished.take(), lineage)
-    if goal.goesOnAlone || lineage.own.report?.parts?.needsOthers == false {
-      try lineage.adoptTiedBackup()
+  ) throws -> RepairInput {
+    var (replay, related) = (finished.take(), related)
+    if goal.goesOnAlone || related.own.report?.parts?.needsOthers == false {
+      try related.assumeTiedBackup()
     }
-    let (path, layout) = (lineage.own.path, lineage.own.layout)
+    let (path, layout) = (related.own.path, related.own.layout)
     let walDirectory = layout.outerLogPath
     var last: (changes: FileChanges, report: TargetReport)?
-    let checks = PlanSearch.Checks { changes in
+    let checks = RepairInput.Checks { changes in
       if let last, last.changes == changes { return last.report }
       // Two replays at the same time would need too much memory.
       try replay?.giveUpRun()
@@ -236,10 +234,10 @@ package struct RepairPlanner<Runner: WorkRunner> {
       )
     } open: { file in
       let report = try fileSystem.verify(file, runner, progress).report
-      return try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
+      return try SourceReader(report, on: fileSystem, runner: runner, progress: progress)
     }
-    return try PlanSearch(
-      lineage,
+    return try RepairInput(
+      related,
       goal,
       segments: segments,
       unmended: unmended,
@@ -288,91 +286,6 @@ extension RepairPlan {
     }
   }
 
-  /// Returns the last revision whose writes the result keeps, without any revision bump.
-  private func lastKeptRevision(of lineage: Lineage) throws -> Int64 {
-    if case .earlier(let revision, _) = state { return revision }
-    guard state == .latest, case .repair(_, let promise) = verdict else {
-      return try lineage.history().lastRevision
-    }
-    return promise.revision
-      + Int64(clamping: promise.lastIndex - min(promise.lastIndex, promise.consistentIndex))
-  }
-
-  /// Says whether the plan uses a path; `parts` are the sources that were read from it.
-  fileprivate func use(
-    of other: TargetReport,
-    _ parts: [Witnesses],
-    in lineage: Lineage,
-    _ mending: LogMending
-  ) throws -> SourceUse {
-    let paths = [other.path] + parts.map(\.path)
-    if paths.contains(where: mending.paths.contains) {
-      return SourceUse(path: other.path, isUsed: true)
-    }
-    if parts.contains(where: { $0.path != other.path }) {
-      return try use(ofParts: parts, at: other.path, in: lineage)
-    }
-    let relative = lineage.relatives.first { $0.source.path == other.path }
-    let reason =
-      other.parts == nil
-      ? "it has no whole record that fills a gap in the member's WAL" : "it is what is repaired"
-    return try relative.map { try use(of: $0, in: lineage) }
-      ?? SourceUse(path: other.path, isUsed: false, reason: reason)
-  }
-
-  /// Says what the plan makes of a member whose WAL and database are two sources.
-  private func use(ofParts parts: [Witnesses], at path: String, in lineage: Lineage) throws
-    -> SourceUse
-  {
-    let uses = try lineage.relatives.filter { relative in parts.contains { $0 === relative.source }
-    }
-    .map { try use(of: $0, in: lineage) }
-    let reasons = uses.compactMap { use in use.reason.map { "\(shown(use.path)): \($0)" } }
-    return SourceUse(
-      path: path,
-      isUsed: uses.contains(where: \.isUsed),
-      reason: reasons.isEmpty ? nil : reasons.joined(separator: "; ")
-    )
-  }
-
-  /// Says what the plan makes of a source.
-  private func use(of relative: Lineage.Relative, in lineage: Lineage) throws -> SourceUse {
-    let path = relative.source.path
-    var isUsed = relative.use == .everything || relative.use == .origin(isProven: true)
-    if case .joined(let joined) = database, joined.counts.others > 0 {
-      isUsed = isUsed || relative.lastRevision > 0
-    }
-    let file = relative.source.layout.database?.path
-    isUsed = isUsed || changes.substitutes.values.contains { $0 == file }
-    isUsed = isUsed || losses.contains { $0.subject == .unprovenSource(path) }
-    let count = isUsed ? 0 : try relative.keysAfterFork().count
-    if !isUsed, joinsKeys { isUsed = try relative.addsRows(to: lineage.own) }
-    var reason = relative.remark
-    if case .rows = relative.use, count > 0 {
-      reason? += "; the result lacks its writes to \(countedGrouped(count, "key")) since then"
-    } else if relative.use == .nothing, count > 0 {
-      reason? += "; the result lacks its writes to \(countedGrouped(count, "key"))"
-    } else if !isUsed, relative.use == .origin(isProven: false),
-      report.findings.contains(where: { $0.problem == .databaseUnrestored })
-    {
-      reason? += "; if it was, add --keep wal"
-    } else if losesData, try relative.mayBeRestored(),
-      case let end = try relative.source.revision(),
-      try end > lastKeptRevision(of: lineage)
-    {
-      reason? += "; it goes on to revision \(end), so if it is, a restore of it keeps more"
-    } else if goal.goesOnAlone, proof?.laggingPaths.contains(path) == true {
-      reason =
-        "it is behind, and the plan assumes that its member never got further; if it is an old "
-        + "copy, leave it out, because that member may have later writes"
-    }
-    return SourceUse(
-      path: path,
-      isUsed: isUsed,
-      reason: reason,
-      isUntold: relative.use == .unproven
-    )
-  }
 }
 
 extension FileSystem {

@@ -15,10 +15,10 @@ struct Source {
   /// Its parts.
   let parts: DirectoryParts
   /// What it can give to the history that is repaired.
-  let relative: Lineage.Relative
+  let relative: RelatedSource
 
   /// Describes a source; nil if it was not verified.
-  init?(_ relative: Lineage.Relative) {
+  init?(_ relative: RelatedSource) {
     guard let report = relative.source.report, let parts = report.parts else { return nil }
     (self.report, self.parts, self.relative) = (report, parts, relative)
   }

@@ -43,7 +43,7 @@ package struct ChangedKeys {
     let old = try own.rows()
     let reached = old.rows.lazy.filter(\.isReached)
     // If the last leaf is lost, the database does not show where its rows ended.
-    if !reached.isEmpty, !old.shown.contains(where: { $0.upperBound == RowWitnesses.end }) {
+    if !reached.isEmpty, !old.shown.contains(where: { $0.upperBound == HashedRows.end }) {
       last = .max
     }
     if let renewed = try renewed() {
@@ -90,7 +90,7 @@ package struct ChangedKeys {
       guard let path = plan.report.parts?.layout.database?.path, try view.exists(path) else {
         return
       }
-      try Witnesses(try DataDirLayout(path, on: view), on: view, progress: SilentProgress())
+      try SourceReader(try DataDirLayout(path, on: view), on: view, progress: SilentProgress())
         .forEachRow { row, view, value in body(row.sum.at, view, value) }
     }
   }

@@ -18,15 +18,15 @@ internal import SchemaFormat
 struct ClaimMaker {
   let pool: SourcePool
   /// Verifies a database that is no named source.
-  let open: (_ path: String) throws -> Witnesses?
+  let open: (_ path: String) throws -> SourceReader?
   /// Whether the operator names only backups that the WAL continues, as `--keep wal` says.
   var isVouchedFor = false
   /// The member's database before its last commit; nil if that is not proposed.
-  var older: Witnesses?
+  var older: SourceReader?
   /// What the member's WAL shows to be wrong in other databases, by their paths.
   var findings: [String: [Finding]] = [:]
 
-  private var own: Witnesses { pool.lineage.own }
+  private var own: SourceReader { pool.related.own }
 
   /// Returns the claim of a plan, as it was before any compaction was added.
   ///
@@ -40,7 +40,7 @@ struct ClaimMaker {
     switch plan.uncompacted ?? plan.database {
     case .file: try takeFile(of: plan, promise, into: &claim)
     case .rebuilt(let rebuild):
-      try take(try rebuild.basePath.flatMap { try source(at: $0, in: pool.lineage) }, into: &claim)
+      try take(try rebuild.basePath.flatMap { try source(at: $0, in: pool.related) }, into: &claim)
       (claim.result.rows, claim.result.buckets) = (
         rebuild.rowSums, rebuild.smallBuckets.mapValues(\.byKey)
       )
@@ -58,13 +58,13 @@ struct ClaimMaker {
     return claim
   }
 
-  private func source(at path: String, in lineage: Lineage) throws -> Witnesses? {
-    try ([lineage.own] + lineage.relatives.map(\.source)).first { $0.layout.database?.path == path }
+  private func source(at path: String, in related: RelatedSources) throws -> SourceReader? {
+    try ([related.own] + related.relatives.map(\.source)).first { $0.layout.database?.path == path }
       ?? open(path)
   }
 
   /// Begins with the tree of a source, or without one with the empty state.
-  private func take(_ source: Witnesses?, into claim: inout Claim) throws {
+  private func take(_ source: SourceReader?, into claim: inout Claim) throws {
     guard let source else { return }
     let path = source.layout.database?.path ?? ""
     claim.begin(with: source, try pool.facts(of: source), findings: findings[path] ?? [])
@@ -74,7 +74,7 @@ struct ClaimMaker {
     throws
   {
     let path = own.layout.database?.path ?? ""
-    let other = try plan.changes.substitutes[path].flatMap { try source(at: $0, in: pool.lineage) }
+    let other = try plan.changes.substitutes[path].flatMap { try source(at: $0, in: pool.related) }
     try take(other ?? (plan.changes.patches[path] == nil ? own : older), into: &claim)
     if case .database(var facts) = claim.base, plan.restoresAgain {
       if facts.database?.contradiction == .databaseUnrestored {
@@ -104,9 +104,9 @@ struct ClaimMaker {
     claim.takeStartAsResult()
     claim.result.state = state.state
     switch state.origin {
-    case .files(let lineage):
+    case .files(let related):
       claim.start = Claim.Start()
-      try take(try keys.databasePath.flatMap { try source(at: $0, in: lineage) }, into: &claim)
+      try take(try keys.databasePath.flatMap { try source(at: $0, in: related) }, into: &claim)
     case .rows(let rows):
       claim.base = .database(try pool.facts(of: own))
       (claim.start.rows, claim.start.compaction) = (try rows.hashedRows(), rows.compacted)

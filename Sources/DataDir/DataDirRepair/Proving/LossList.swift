@@ -15,7 +15,7 @@ struct LossList {
   private let proof: Proof
   private let claim: Claim
   private let pool: SourcePool
-  private var lineage: Lineage { pool.lineage }
+  private var related: RelatedSources { pool.related }
 
   /// Returns the losses, the worst first.
   ///
@@ -36,17 +36,17 @@ struct LossList {
     var worded = objection
     // Only the findings have the names of users and roles that do not decode.
     if case .bucket(let bucket) = objection.subject, bucket == .authUsers || bucket == .authRoles {
-      let findings = lineage.own.report?.findings.filter { $0.place.bucket == bucket.rawValue }
+      let findings = related.own.report?.findings.filter { $0.place.bucket == bucket.rawValue }
       worded.names += (findings ?? []).compactMap(\.place.key?.bytes)
         .filter { claim.result.buckets[bucket]?[$0] == nil }
     }
-    if case .rows(let path) = objection.subject, path == lineage.own.layout.database?.path {
-      let isForeign = lineage.own.damage.hasOtherHistory || lineage.own.damage.skippedRestore != nil
-      worded.subject = isForeign ? .otherHistory(path) : .rows(of: lineage.own.path)
+    if case .rows(let path) = objection.subject, path == related.own.layout.database?.path {
+      let isForeign = related.own.damage.hasOtherHistory || related.own.damage.skippedRestore != nil
+      worded.subject = isForeign ? .otherHistory(path) : .rows(of: related.own.path)
     }
-    guard isOfEnd, let path = objection.path, !lineage.logs.contains(where: { $0.path == path })
+    guard isOfEnd, let path = objection.path, !related.logs.contains(where: { $0.path == path })
     else { return worded }
-    let isSegment = lineage.own.layout.wal.map { path.hasPrefix($0.path + "/") } ?? false
+    let isSegment = related.own.layout.wal.map { path.hasPrefix($0.path + "/") } ?? false
     if isSegment, case .entries(let range) = objection.subject,
       range.upperBound < WALReport.indexBound
     {
@@ -60,11 +60,11 @@ struct LossList {
 
   private static func joined(_ objections: [Objection]) -> [Objection] {
     objections.reduce(into: []) { all, next in
-      for place in all.indices where all[place].kind == next.kind {
-        guard let subject = all[place].subject.joined(with: next.subject) else { continue }
-        all[place].subject = subject
-        all[place].keys.formUnion(next.keys)
-        all[place].names += next.names
+      for position in all.indices where all[position].kind == next.kind {
+        guard let subject = all[position].subject.joined(with: next.subject) else { continue }
+        all[position].subject = subject
+        all[position].keys.formUnion(next.keys)
+        all[position].names += next.names
         return
       }
       all.append(next)
@@ -81,13 +81,13 @@ struct LossList {
       case (.revisions, .earlier(_, let index)): indexes = (index ?? claim.start.index) + 1 ... .max
       case (_, _): return objection
       }
-      let logs = try lineage.logs.map { try $0.log() }.filter { log in
+      let logs = try related.logs.map { try $0.log() }.filter { log in
         log.writes.contains { $0.kind == .range && indexes.contains($0.index) }
       }
       let deletions = logs.compactMap { WideDeletions(of: $0, at: indexes.contains) }
       guard !deletions.isEmpty else { return objection }
       var (found, served) = (objection, Set(proof.servedRows().map(\.content.key)))
-      try lineage.forEachKey { key in
+      try SourceLookup(related).forEachKey { key in
         if let hash = served.remove(WrittenContent(key: key).key),
           deletions.contains(where: { $0.delete(key, lease: 0) })
         {
@@ -101,8 +101,8 @@ struct LossList {
 
   private func named(_ objections: [Objection]) throws -> [DataLoss] {
     let hashes = Set(objections.flatMap(\.keys))
-    var names = try lineage.keys(hashes)
-    let named = [lineage.own.path] + lineage.relatives.map(\.source.path)
+    var names = try SourceLookup(related).keys(hashes)
+    let named = [related.own.path] + related.relatives.map(\.source.path)
     for source in try pool.all() where names.count < hashes.count && !named.contains(source.path) {
       try source.log?.reader?(0) { _, data in
         LoggedWrite.visit(data) { write in
@@ -123,9 +123,9 @@ struct LossList {
     let setting = claim.result.buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)]
     guard loss == DataLoss(.mayBeLost, .bucket(.auth)), setting != [1],
       claim.result.state != .latest || proof.grade == .unproven,
-      try lineage.own.report?.parts?.wal?.lastAuthSwitch
-        ?? (lineage.own.log().firstLoginIndex != nil),
-      try !lineage.own.pairs(of: .auth).isWhole
+      try related.own.report?.parts?.wal?.lastAuthSwitch
+        ?? (related.own.log().firstLoginIndex != nil),
+      try !related.own.pairs(of: .auth).isWhole
     else { return loss }
     return DataLoss(.lost, .bucket(.auth))
   }
@@ -134,14 +134,14 @@ struct LossList {
   private func keysWithoutLease(after losses: [DataLoss]) throws -> [DataLoss] {
     guard losses.contains(where: { $0.subject == .bucket(.lease) }) else { return [] }
     let stored = (claim.result.buckets[.lease] ?? [:]).values.compactMap { Lease(ifValid: $0) }
-    let granted = try lineage.logs.flatMap { try $0.log().grants }.filter {
+    let granted = try related.logs.flatMap { try $0.log().grants }.filter {
       claim.result.state == .latest && $0.index > claim.result.consistentIndex
     }
     let ids = Set(
       stored.filter { $0.ttl != DataLoss.longLeaseSeconds }.map(\.id) + granted.map(\.lease) + [0]
     )
     let hashes = proof.servedRows().filter { !ids.contains($0.lease) }.map(\.content.key)
-    let keys = try lineage.keys(Set(hashes)).values
+    let keys = try SourceLookup(related).keys(Set(hashes)).values
     let subject = DataLoss.Subject.leasesOfKeys(areShortened: claim.result.state != .latest)
     return keys.isEmpty ? [] : [DataLoss(.lost, subject, keys: keys)]
   }

@@ -12,7 +12,7 @@ internal import SnapFormat
 
 /// The facts of all sources of a repair, each read once and when it is first needed.
 final class SourcePool {
-  let lineage: Lineage
+  let related: RelatedSources
   private let goal: RepairGoal
   private let segments: [String]
   private let files: any FileSystem
@@ -23,48 +23,47 @@ final class SourcePool {
   /// Prepares to read the sources.
   ///
   /// - Parameters:
-  ///   - lineage: The member and the other sources.
+  ///   - related: The member and the other sources.
   ///   - goal: Tells whether other members are dropped.
   ///   - segments: Single segments that are named.
   ///   - unmended: The last entry of the WAL before records of other sources were put in, or nil.
   ///   - files: File system of the segments.
   init(
-    _ lineage: Lineage,
+    _ related: RelatedSources,
     _ goal: RepairGoal,
     segments: [String],
     unmended: UInt64?,
     on files: any FileSystem
   ) {
-    (self.lineage, self.goal, self.segments, self.files) = (lineage, goal, segments, files)
-    let wal = lineage.own.report?.parts?.wal
-    let copies = lineage.logs.dropFirst().compactMap(\.report?.parts?.wal)
+    (self.related, self.goal, self.segments, self.files) = (related, goal, segments, files)
+    let wal = related.own.report?.parts?.wal
+    let copies = related.logs.dropFirst().compactMap(\.report?.parts?.wal)
       .filter { $0.metadata == wal?.metadata }
     endsWithCopy = copies.contains { copy in
       unmended ?? .max < wal?.lastValidIndex ?? 0 && copy.lastValidIndex >= wal?.lastValidIndex ?? 0
     }
   }
 
-  private var witnesses: [Witnesses] { [lineage.own] + lineage.relatives.map(\.source) }
+  private var readers: [SourceReader] { [related.own] + related.relatives.map(\.source) }
 
   /// Returns the member, the named sources, and the files in their directories that etcd ignores.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func all() throws -> [SourceFacts] {
     if let known { return known }
-    var found = try witnesses.map(read)
-    for source in witnesses where isDiscarded(source) && source.report?.origin?.isConnected != false
-    {
+    var found = try readers.map(read)
+    for source in readers where isDiscarded(source) && source.report?.origin?.isConnected != false {
       let folder = source.layout.wal?.path ?? source.path
       for name in source.report?.parts?.wal?.brokenNames ?? [] {
         var facts = try segment(at: folder + "/" + name)
-        (facts.isOwn, facts.isDiscarded) = (source === lineage.own, true)
+        (facts.isOwn, facts.isDiscarded) = (source === related.own, true)
         facts.configurations = source.report?.parts.map { [$0.members] } ?? []
         facts.memberID = source.report?.parts?.wal?.metadata?.nodeID
         found.append(facts)
       }
     }
     found += try segments.map(segment)
-    for digest in lineage.own.report?.digests ?? [] {
+    for digest in related.own.report?.digests ?? [] {
       var facts = SourceFacts(path: digest.path)
       let peer = goal.goesOnAlone ? digest.lastIndexOfPeer : 0
       facts.snapshotIndex = digest.mayShowLoss ? WALReport.indexBound : peer
@@ -77,33 +76,33 @@ final class SourcePool {
   /// Returns the sources that take nothing from a member which stays as it is: those that seem to be
   /// of another history, and segments that etcd has set aside.
   func pathsBesideSoundMember() throws -> [String] {
-    try lineage.foreignPaths
+    try related.foreignPaths
       + all().filter { $0.isOwn && $0.database == nil }.map(\.path)
-      .filter { $0 != lineage.own.path }
+      .filter { $0 != related.own.path }
   }
 
   /// Returns a source that has rows of the member and later ones, which the operator may want.
   func pathOfLaterRows(than revision: Int64) throws -> String? {
-    try lineage.relatives.first { relative in
+    try related.relatives.first { relative in
       guard case .rows = relative.use else { return false }
-      return try relative.mayGoOn(after: revision, of: lineage.own)
+      return try relative.mayGoOn(after: revision, of: related.own)
     }?.source.path
   }
 
   /// Returns the facts of a source, which may be another view of one that is named.
-  func facts(of source: Witnesses) throws -> SourceFacts {
-    try witnesses.firstIndex { $0 === source }.map { try all()[$0] } ?? read(source)
+  func facts(of source: SourceReader) throws -> SourceFacts {
+    try readers.firstIndex { $0 === source }.map { try all()[$0] } ?? read(source)
   }
 
   /// Returns the WALs that are taken to be of the member's history, its own first.
-  func logs() throws -> [LogFacts] { try lineage.logs.compactMap { try facts(of: $0).log } }
+  func logs() throws -> [LogFacts] { try related.logs.compactMap { try facts(of: $0).log } }
 
-  private func read(_ source: Witnesses) throws -> SourceFacts {
+  private func read(_ source: SourceReader) throws -> SourceFacts {
     var facts = try SourceFacts(source)
-    let own = lineage.own
+    let own = related.own
     facts.isOwn = source.path == own.path || isIn(own, source)
     facts.isDiscarded =
-      isDiscarded(source) || witnesses.contains { isIn($0, source) && isDiscarded($0) }
+      isDiscarded(source) || readers.contains { isIn($0, source) && isDiscarded($0) }
     if isIn(own, source),
       case .defragmentation = SnapName(String(source.path.split(separator: "/").last ?? ""))
     {
@@ -112,7 +111,7 @@ final class SourcePool {
     guard source === own else { return facts }
     if endsWithCopy { facts.log?.hasEnd = false }
     // The WAL of a wiped member is new, and says nothing about the entries that it had confirmed.
-    if lineage.wasWiped, facts.log?.writes.isEmpty == true {
+    if related.wasWiped, facts.log?.writes.isEmpty == true {
       (facts.log, facts.configurations) = (nil, [])
     }
     return facts
@@ -130,14 +129,14 @@ final class SourcePool {
   }
 
   /// Whether a source is a file beside the database of a directory.
-  private func isIn(_ directory: Witnesses, _ source: Witnesses) -> Bool {
+  private func isIn(_ directory: SourceReader, _ source: SourceReader) -> Bool {
     directory.layout.snap.map { source.path.hasPrefix($0.path + "/") } ?? false
   }
 
   /// Whether it is the member, or another member whose files are given up as this one goes on alone.
-  private func isDiscarded(_ source: Witnesses) -> Bool {
-    guard source.path != lineage.own.path else { return true }
-    guard let parts = lineage.own.report?.parts, goal.goesOnAlone || !parts.needsOthers,
+  private func isDiscarded(_ source: SourceReader) -> Bool {
+    guard source.path != related.own.path else { return true }
+    guard let parts = related.own.report?.parts, goal.goesOnAlone || !parts.needsOthers,
       let id = source.report?.facts.memberID.flatMap({ parseHexID($0) })
     else { return false }
     // A member that was founded anew has another id, and the same peer URL.
@@ -150,10 +149,10 @@ final class SourcePool {
   }
 }
 
-extension Lineage {
+extension RelatedSources {
   /// The sources that seem to be of another history.
   var foreignPaths: [String] {
-    relatives.filter { $0.use != .everything && [.forked, .unrelated].contains($0.kinship.kind) }
+    relatives.filter { $0.use != .everything && [.forked, .unrelated].contains($0.relation.kind) }
       .map(\.source.path)
   }
 

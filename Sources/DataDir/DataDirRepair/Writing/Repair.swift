@@ -256,7 +256,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   /// Throws unless the written files are what the proof of the plan expects.
   private func holdToProof(_ written: TargetReport) throws {
     guard let proof = plan.proof,
-      let files = try Witnesses(written, on: fileSystem, runner: runner, progress: progress)
+      let files = try SourceReader(written, on: fileSystem, runner: runner, progress: progress)
     else { throw RepairError.unverified(path: written.path, reason: "nothing is proven of it") }
     let promise = RepairPromise(written)
     var result = RepairResult(

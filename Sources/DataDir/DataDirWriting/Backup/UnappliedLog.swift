@@ -32,7 +32,7 @@ package struct UnappliedLog {
     missing = continuation.missing
     // These reasons say more than the proof; only that can say that there is none.
     guard missing.isEmpty, source.layout.kind == .dataDir,
-      let own = try Witnesses(source.report, on: fileSystem, progress: progress)
+      let own = try SourceReader(source.report, on: fileSystem, progress: progress)
     else { return }
     let last = continuation.entries?.upperBound ?? continuation.consistentIndex
     missing += [try CopyProof(of: own, through: last, in: [own]).doubt()].compactMap { $0 }
@@ -87,8 +87,8 @@ extension DataDirLayout {
       try fileSystem.exists(path + "/wal")
     else { return nil }
     let (own, member) = (self, try DataDirLayout(path, on: fileSystem))
-    let applied = try Witnesses(own, on: fileSystem, progress: SilentProgress()).consistentIndex
-    let writes = try Witnesses(member, on: fileSystem, progress: SilentProgress()).log().writes
+    let applied = try SourceReader(own, on: fileSystem, progress: SilentProgress()).consistentIndex
+    let writes = try SourceReader(member, on: fileSystem, progress: SilentProgress()).log().writes
     let later = writes.map(\.index).filter { $0 > applied ?? 0 }
     guard let first = later.min(), let last = later.max() else { return nil }
     return (path, first...last)

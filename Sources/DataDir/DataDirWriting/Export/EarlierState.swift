@@ -7,7 +7,7 @@ package import Replay
 /// The whole state of a cluster at a moment, to go on from; it comes only from verified files.
 package struct EarlierState: Sendable {
   /// The sources.
-  package let lineage: Lineage
+  package let related: RelatedSources
   private let trustsDatabase: Bool
   private let moment: LogMoment
 
@@ -15,10 +15,10 @@ package struct EarlierState: Sendable {
   ///
   /// - Parameters:
   ///   - moment: When.
-  ///   - lineage: A member or a backup, and further ones; all of them verified.
+  ///   - related: A member or a backup, and further ones; all of them verified.
   ///   - trustsDatabase: Whether the database of the first counts, if it has no error.
-  package init(at moment: LogMoment, of lineage: Lineage, trustsDatabase: Bool = true) {
-    (self.moment, self.lineage, self.trustsDatabase) = (moment, lineage, trustsDatabase)
+  package init(at moment: LogMoment, of related: RelatedSources, trustsDatabase: Bool = true) {
+    (self.moment, self.related, self.trustsDatabase) = (moment, related, trustsDatabase)
   }
 
   /// Reads the keys.
@@ -26,8 +26,8 @@ package struct EarlierState: Sendable {
   /// - Throws: `LogMomentError` or `RangeError` if no file leads to the moment; `ReplayError`,
   ///   `BoltBrowserError` or `FileError`.
   package func read(in files: any FileSystem, progress: any ProgressSink) throws -> ExportedKeys {
-    let history = ClusterHistory(lineage, in: files, progress: progress)
-    let own = trustsDatabase ? nil : lineage.own.layout.database?.path
+    let history = ClusterHistory(related, in: files, progress: progress)
+    let own = trustsDatabase ? nil : related.own.layout.database?.path
     let sound = history.excluding(history.damagedPaths.union([own].compactMap { $0 }))
     var query = ExportQuery(sound, .all, at: moment)
     query.needsAllBuckets = true

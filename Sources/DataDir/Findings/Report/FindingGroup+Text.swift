@@ -68,11 +68,15 @@ extension FindingGroup {
 }
 
 extension [FindingGroup] {
+  /// Returns the number of causes that have a severity.
+  package func count(_ severity: Severity) -> Int {
+    filter { $0.first.severity == severity }.reduce(0) { $0 + $1.count }
+  }
+
   /// The number of causes by severity, such as `1 error, 2 warnings`, or `clean`.
   package var verdictText: String {
     let parts = [Severity.error, .warning, .notice].compactMap { severity in
-      let count = filter { $0.first.severity == severity }.reduce(0) { $0 + $1.count }
-      return count == 0 ? nil : counted(count, severity.rawValue)
+      count(severity) == 0 ? nil : counted(count(severity), severity.rawValue)
     }
     return parts.isEmpty ? "clean" : parts.joined(separator: ", ")
   }

@@ -55,8 +55,8 @@ package struct RecoveryOption: Equatable, Sendable {
   /// The steps in parts that are pasted one at a time.
   ///
   /// A start by hand is in no block with other steps, because most members have a supervisor.
-  private var parts: [(lead: String?, places: Range<Int>)] {
-    var parts: [(lead: String?, places: Range<Int>)] = []
+  private var parts: [(lead: String?, positions: Range<Int>)] {
+    var parts: [(lead: String?, positions: Range<Int>)] = []
     var first = 0
     while first < steps.count {
       let isStart = steps[first].purpose.startsByHand
@@ -74,16 +74,16 @@ package struct RecoveryOption: Equatable, Sendable {
 
   /// Returns each part: the sentence before it, and its commands under their purposes.
   func blocks(_ form: ReportForm) -> [(lead: String?, lines: [String])] {
-    parts.map { lead, places in
-      let lines = places.flatMap { place in
-        steps[place].lines(
+    parts.map { lead, positions in
+      let lines = positions.flatMap { position in
+        steps[position].lines(
           form,
-          label: steps.label(of: place),
-          isLast: place == steps.count - 1,
+          label: steps.label(of: position),
+          isLast: position == steps.count - 1,
           isOfPlan: true
         )
       }
-      let isBlock = places.count > 1 && !steps[places.lowerBound].purpose.startsByHand
+      let isBlock = positions.count > 1 && !steps[positions.lowerBound].purpose.startsByHand
       return (lead, isBlock ? shellBlock(lines, indent: "  ") : lines)
     }
   }

@@ -54,13 +54,13 @@ package struct RecoveryPlan: Equatable, Sendable {
   package var steps: [RecoveryStep] {
     let all = way == .choose || way == .keep ? [] : options.first?.steps ?? []
     var steps: [RecoveryStep] = []
-    for (place, step) in all.enumerated() where step.purpose != .waitUntilServing {
+    for (position, step) in all.enumerated() where step.purpose != .waitUntilServing {
       guard step.purpose.restartsByHand else {
         steps.append(step)
         continue
       }
       if way == .rebuild, let directory = step.directory,
-        all[place...].contains(where: \.purpose.replacesMember)
+        all[position...].contains(where: \.purpose.replacesMember)
       {
         let wait: ShellCommand = ["assay", "member", "wait", directory, "--running"]
         steps.append(RecoveryStep(wait, .waitUntilRunning(product: "etcd")).on(directory))
@@ -82,9 +82,9 @@ package struct RecoveryPlan: Equatable, Sendable {
   }
 
   /// Returns the heading of an option.
-  private func heading(of place: Int) -> String {
-    let option = options[place]
-    let name = options.count > 1 ? "Option \(place + 1)" : "Plan"
+  private func heading(of position: Int) -> String {
+    let option = options[position]
+    let name = options.count > 1 ? "Option \(position + 1)" : "Plan"
     return name + (option.grade.map { " (\($0.text))" } ?? "") + ": " + option.title
   }
 
@@ -102,10 +102,10 @@ package struct RecoveryPlan: Equatable, Sendable {
     {
       count += 1
     }
-    let own: [Section] = options.indices.map { place in
+    let own: [Section] = options.indices.map { position in
       (
-        heading(of: place), options[place].remarks(isOneOfSeveral: options.count > 1),
-        all[place].dropLast(count)
+        heading(of: position), options[position].remarks(isOneOfSeveral: options.count > 1),
+        all[position].dropLast(count)
       )
     }
     return own + (count == 0 ? [] : [("After each option:", [], Array(all[0].suffix(count)))])

@@ -232,13 +232,13 @@ extension [RecoveryStep] {
   }
 
   /// Returns the number of one of several steps, and its host if they concern several directories.
-  package func label(of place: Int) -> String {
-    let number = count > 1 ? "\(place + 1). " : ""
-    guard let directory = self[place].directory,
+  package func label(of position: Int) -> String {
+    let number = count > 1 ? "\(position + 1). " : ""
+    guard let directory = self[position].directory,
       contains(where: { $0.directory ?? directory != directory })
     else { return number }
     let isSpread = Set(compactMap(\.host)).count > 1 && !directory.hasPrefix("ssh://")
-    let host = self[place].host.flatMap { isSpread ? " (\(shown($0)))" : nil } ?? ""
+    let host = self[position].host.flatMap { isSpread ? " (\(shown($0)))" : nil } ?? ""
     return number + "on the host of \(shown(directory))\(host): "
   }
 

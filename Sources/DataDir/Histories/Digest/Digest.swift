@@ -54,7 +54,7 @@ package struct Digest: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   package static func encoded(
     _ report: TargetReport,
-    _ source: Witnesses?,
+    _ source: SourceReader?,
     host: String,
     isConnected: Bool
   ) throws -> [UInt8] {
@@ -65,12 +65,12 @@ package struct Digest: Sendable {
       report.prospect?.keys.example = nil
     }
     var (writer, packer) = (JSONWriter(), Packer())
-    let packed = try source.map { try DigestWitnesses.packed($0, isConnected: isConnected) }
+    let packed = try source.map { try DigestContents.packed($0, isConnected: isConnected) }
     var json = report.json.setting("host", to: host.json)
     if let events = packed?.events { json = json.setting("events", to: Base64.encode(events).json) }
     writer.value(json)
     for number in [version, UInt64(writer.bytes.count)] { packer.fixed(number, byteCount: 4) }
-    let bytes = magic + packer.bytes + writer.bytes + (packed?.witnesses ?? [])
+    let bytes = magic + packer.bytes + writer.bytes + (packed?.hashes ?? [])
     return bytes + SHA256.hash(bytes.rawSpan)
   }
 
@@ -124,7 +124,7 @@ package struct Digest: Sendable {
     let events = json["events"].map { String(json: $0).flatMap(Base64.decode) ?? [] }
     found.origin = ReportOrigin(
       isConnected: isConnected,
-      witnesses: Array(bytes[start..<end]),
+      hashes: Array(bytes[start..<end]),
       events: events
     )
     (report, host) = (found, json["host"].flatMap(String.init(json:)) ?? "")
@@ -132,7 +132,7 @@ package struct Digest: Sendable {
     (clusterID, memberID) = (metadata?.clusterID ?? 0, metadata?.nodeID ?? 0)
     (index, revision) = (backend?.consistentIndex ?? 0, backend?.revision ?? 1)
     found.path = path
-    let all = try DigestWitnesses(of: found)?.rows.rows ?? []
+    let all = try DigestContents(of: found)?.rows.rows ?? []
     let proven = found.verdict != .errors && !isConnected ? all.filter(\.isReached) : []
     (rows, contents) = (proven.map(\.sum), proven.map(\.content))
   }

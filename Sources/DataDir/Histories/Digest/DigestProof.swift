@@ -33,31 +33,31 @@ private struct DigestProof {
   private static let numberByteCount = 64
 
   /// Reads the database again.
-  init(_ digest: Digest, _ source: Witnesses, _ report: TargetReport) throws {
+  init(_ digest: Digest, _ source: SourceReader, _ report: TargetReport) throws {
     (self.digest, self.report) = (digest, report)
-    var found: [(row: HashedRow, place: Int, sameCount: Int)] = []
+    var found: [(row: HashedRow, position: Int, sameCount: Int)] = []
     var changedCount = 0
-    try source.forEachWitness { row in
-      let place = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
-      guard row.isReached, row.isIntact, place < digest.rows.count,
-        case let earlier = digest.rows[place], earlier.at.revision == row.revision
+    try source.forEachHashedRow { row in
+      let position = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
+      guard row.isReached, row.isIntact, position < digest.rows.count,
+        case let earlier = digest.rows[position], earlier.at.revision == row.revision
       else { return }
       if earlier.isEqual(to: row.sum) {
         sameCount += 1
       } else if changedCount <= Self.differenceCountMax {
-        found.append((row, place, sameCount))
-        if !digest.hasContent(of: row, at: place) { changedCount += 1 }
+        found.append((row, position, sameCount))
+        if !digest.hasContent(of: row, at: position) { changedCount += 1 }
       }
     }
     // Only the first renumbered rows are reported, but each is examined: it may be corrupt instead.
     var renumberedCount = 0
-    for (row, place, sameCount) in found
+    for (row, position, sameCount) in found
     where differences.count - min(renumberedCount, Self.differenceCountMax)
       <= Self.differenceCountMax
     {
-      let (key, earlier) = (try source.name(of: row), digest.rows[place])
+      let (key, earlier) = (try source.name(of: row), digest.rows[position])
       let isRenumbered =
-        digest.hasContent(of: row, at: place)
+        digest.hasContent(of: row, at: position)
         && !Self.differInOneByte(row.sum, earlier, keyByteCount: key.count)
       if isRenumbered { renumberedCount += 1 }
       guard !isRenumbered || renumberedCount <= Self.differenceCountMax else { continue }
@@ -93,10 +93,10 @@ private struct DigestProof {
 
   /// Position of the first difference that is no damage; nil if all are.
   private var fork: Int? {
-    let places = differences.indices.filter { !differences[$0].isRenumbered }
-    guard sameCount > 0, places.count <= Self.differenceCountMax else { return places.first }
-    return places.enumerated().first { number, place in
-      let (found, count) = (differences[place], places.count - number)
+    let positions = differences.indices.filter { !differences[$0].isRenumbered }
+    guard sameCount > 0, positions.count <= Self.differenceCountMax else { return positions.first }
+    return positions.enumerated().first { number, position in
+      let (found, count) = (differences[position], positions.count - number)
       let laterCount = sameCount - found.sameCount
       let isResized = found.earlier.byteCount != found.row.sum.byteCount
       return count > laterCount && (count > 1 || isResized)
@@ -193,8 +193,8 @@ private struct DigestProof {
 
 extension Digest {
   /// Returns whether its row at a position has the key, value and lease of a put.
-  fileprivate func hasContent(of row: HashedRow, at place: Int) -> Bool {
-    place < contents.count && contents[place] == row.content && !row.isTombstone
+  fileprivate func hasContent(of row: HashedRow, at position: Int) -> Bool {
+    position < contents.count && contents[position] == row.content && !row.isTombstone
   }
 }
 
@@ -210,7 +210,7 @@ extension TargetReport {
     progress: any ProgressSink
   ) throws {
     for digest in digests {
-      guard let source = try Witnesses(self, on: fileSystem, runner: runner, progress: progress)
+      guard let source = try SourceReader(self, on: fileSystem, runner: runner, progress: progress)
       else { return }
       let proof = try DigestProof(digest, source, self)
       addDamage(proof.findings)

@@ -34,7 +34,7 @@ struct KeyChanges: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and writes
-  init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in lineage: Lineage) throws {
+  init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in related: RelatedSources) throws {
     updatedKeys = log.updatedKeys
     for position in 0..<rows.count {
       let row = rows[position]
@@ -56,10 +56,11 @@ struct KeyChanges: Sendable {
         }
       }
     }
-    if !log.ranges.isEmpty { try takeRanges(log, match, lineage) }
+    if !log.ranges.isEmpty { try takeRanges(log, match, related) }
   }
 
-  private mutating func takeRanges(_ log: KnownLog, _ match: EntryMatch, _ lineage: Lineage) throws
+  private mutating func takeRanges(_ log: KnownLog, _ match: EntryMatch, _ related: RelatedSources)
+    throws
   {
     let ends = Set(
       log.ranges.flatMap { [$0.keys.bounds.first] + [$0.keys.bounds.end].compactMap { $0 } }
@@ -76,17 +77,17 @@ struct KeyChanges: Sendable {
       guard room >= 0 else { return lacksRanges = true }
       let step = match.stepCount(through: index) - 1
       slotsOfSteps[step, default: []].append(covered)
-      for place in covered { slots[place].steps.append(step) }
+      for position in covered { slots[position].steps.append(step) }
     }
     var found: [UInt64: Int] = [:]
-    try lineage.forEachKey { key in
-      let place = slot(of: key)
-      if !slots[place].steps.isEmpty { found[WrittenContent(key: key).key] = place }
+    try SourceLookup(related).forEachKey { key in
+      let position = slot(of: key)
+      if !slots[position].steps.isEmpty { found[WrittenContent(key: key).key] = position }
       return true
     }
-    for (key, place) in found.sorted(by: { $0.key < $1.key }) where keys[key] != nil {
-      keys[key]?.slot = place
-      slots[place].keys.append(key)
+    for (key, position) in found.sorted(by: { $0.key < $1.key }) where keys[key] != nil {
+      keys[key]?.slot = position
+      slots[position].keys.append(key)
     }
   }
 

@@ -75,7 +75,7 @@ package struct HistoryQuery: Sendable {
   /// - Complexity: O(*n*) in the bytes of both; memory grows with the number of rows
   package func run(
     on rows: inout RowStream,
-    _ log: (entries: LogEntries, witnesses: Witnesses)?,
+    _ log: (entries: LogEntries, reader: SourceReader)?,
     progress: any ProgressSink
   ) throws -> KeyHistory {
     var history = KeyHistory()
@@ -102,7 +102,7 @@ package struct HistoryQuery: Sendable {
     }
     var (entries, touch) = (log.entries, TouchRule(interval: interval, leases: Set(leases.values)))
     var search = MakerSearch(
-      try Lineage(log.witnesses, []).history(),
+      try RelatedSources(log.reader, []).history(),
       floor: rows.damage.isEmpty ? rows.compactRevision : .max
     )
     let first = history.revisions.first?.at.revision.main ?? .max
@@ -117,7 +117,7 @@ package struct HistoryQuery: Sendable {
       return true
     }
     history.pending.reverse()
-    search.finish(&history, try log.witnesses.log())
+    search.finish(&history, try log.reader.log())
     return history
   }
 }
@@ -150,7 +150,7 @@ private struct MakerSearch {
   }
 
   /// Gives each revision its entry, or says why that is not known.
-  mutating func finish(_ history: inout KeyHistory, _ log: LogWitnesses) {
+  mutating func finish(_ history: inout KeyHistory, _ log: HashedLog) {
     known.conclude { [open] known in
       for (step, moves) in open.reversed() + open { known.match.allow(moves, at: step) }
       known.applyEntries(all: false)

@@ -50,7 +50,7 @@ extension KnownHistory {
     var all: [Path] = [[]]
     for operation in operations {
       guard case .txn(let txn) = operation else {
-        for place in all.indices { all[place].append(operation) }
+        for position in all.indices { all[position].append(operation) }
         continue
       }
       let verdicts = txn.compare.map { holds($0, at: revision) }

@@ -47,12 +47,12 @@ package struct KnownHistory: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ lineage: Lineage) throws {
-    let sources = try lineage.sources()
-    let log = try KnownLog(lineage.logs, sources, overwritten: lineage.firstOverwrittenIndex())
+  init(_ related: RelatedSources) throws {
+    let sources = try related.sources()
+    let log = try KnownLog(related.logs, sources, overwritten: related.firstOverwrittenIndex())
     (self.log, rows) = (log, try KnownRows(sources, log))
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
-    changes = try KeyChanges(rows, log, match, in: lineage)
+    changes = try KeyChanges(rows, log, match, in: related)
     likelyEffects = match.steps.map { !$0.isGap && !deletesRangeOnCondition($0) }
     match.tie((0..<rows.count).lazy.map { [rows] in rows[$0] }, to: log)
     try takeMarks()
@@ -105,9 +105,9 @@ package struct KnownHistory: Sendable {
     }
     for source in rows.sources where source.lastRevision == .max {
       guard let index = source.appliedIndex else { continue }
-      let (database, isMixed) = (source.witnesses, source.witnesses.damage.isMixed)
+      let (database, isMixed) = (source.reader, source.reader.damage.isMixed)
       let first = isMixed ? database.compactRevision : try database.revision()
-      let showsEnd = try !isMixed && database.rows().shown.last?.upperBound == RowWitnesses.end
+      let showsEnd = try !isMixed && database.rows().shown.last?.upperBound == HashedRows.end
       // An index beyond the log may be damaged, unless a row is from beyond it, too.
       let isCredible =
         try log.runs.last?.upperBound ?? .max >= index
@@ -141,7 +141,7 @@ package struct KnownHistory: Sendable {
         rows[position].isRefuted ? nil : rows[position].numbers
       case .write(let position) where version.isLive: numbers[position]
       // Among the pages of several commits, a leaf can seem to be compacted earlier than it was.
-      case .hiddenDeletion where rows.sources.contains(where: \.witnesses.damage.isMixed): nil
+      case .hiddenDeletion where rows.sources.contains(where: \.reader.damage.isMixed): nil
       case _: VersionNumbers()
       }
     }
@@ -259,7 +259,7 @@ extension KnownHistory {
   ///   - index: The entry after which a database had the rows that it can be read to have.
   ///   - database: That database, if it may be another one than the member's own.
   /// - Returns: The history.
-  package func guessed(through index: UInt64?, in database: Witnesses? = nil) -> KnownHistory {
+  package func guessed(through index: UInt64?, in database: SourceReader? = nil) -> KnownHistory {
     guard log.unrefused != log.allCommitted, !isContradictory else {
       return settled(through: index, in: database)
     }
@@ -273,7 +273,7 @@ extension KnownHistory {
   }
 
   /// Chooses the likely outcome of each entry that is still open.
-  private func settled(through index: UInt64?, in database: Witnesses?) -> KnownHistory {
+  private func settled(through index: UInt64?, in database: SourceReader?) -> KnownHistory {
     var guess = self
     let end = index.map(match.stepCount(through:)) ?? match.steps.count
     let lastGap = match.steps[..<end].lastIndex { $0.isGap && $0.lastIndex < .max } ?? 0

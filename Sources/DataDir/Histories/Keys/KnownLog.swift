@@ -23,7 +23,7 @@ struct KnownLog: Sendable {
   /// Those of them that neither an alarm nor auth can have refused.
   var unrefused: [ClosedRange<UInt64>] = []
   /// The member's own log; nil if it has none.
-  let own: LogWitnesses?
+  let own: HashedLog?
 
   /// Joins the logs.
   ///
@@ -32,15 +32,15 @@ struct KnownLog: Sendable {
   ///   - sources: All sources with rows.
   ///   - overwritten: The first entry of the member's log that does not count; nil if all do.
   /// - Throws: `FileError` if a file cannot be read.
-  init(_ logs: [Witnesses], _ sources: [HistorySource], overwritten: UInt64? = nil) throws {
+  init(_ logs: [SourceReader], _ sources: [HistorySource], overwritten: UInt64? = nil) throws {
     own = try logs.first?.log()
-    var mayRefuse = try sources.contains { try $0.witnesses.mayRefuse() }
+    var mayRefuse = try sources.contains { try $0.reader.mayRefuse() }
     var (first, end) = (0 as UInt64, (sources.compactMap(\.appliedIndex).max() ?? 0) &+ 1)
-    for (place, source) in logs.enumerated() {
+    for (position, source) in logs.enumerated() {
       let (log, known) = (try source.log(), runs)
-      let valid = place == 0 ? 0..<(overwritten ?? .max) : log.committed
+      let valid = position == 0 ? 0..<(overwritten ?? .max) : log.committed
       func isNew(_ index: UInt64) -> Bool { valid.contains(index) && !known.holds(index) }
-      if place == 0 { (first, isRestored) = (log.committed.lowerBound, log.restoreIndex != nil) }
+      if position == 0 { (first, isRestored) = (log.committed.lowerBound, log.restoreIndex != nil) }
       (mayRefuse, end) = (mayRefuse || log.mayRefuse, max(end, log.committed.upperBound))
       writes += log.writes.filter { isNew($0.index) }
       ranges += log.ranges.filter { isNew($0.index) }.map { ($0.index, $0.keys) }
@@ -67,7 +67,7 @@ struct KnownLog: Sendable {
   /// Returns the entries that cannot have been refused, in a history that has an alarm or auth.
   ///
   /// A new cluster has neither. If no entry can have begun them, the database is from elsewhere.
-  private static func admitted(by source: Witnesses) throws -> [Range<UInt64>] {
+  private static func admitted(by source: SourceReader) throws -> [Range<UInt64>] {
     let log = try source.log()
     guard let run = log.runs.first, log.isFounding,
       !log.beginsWithAlarm, !source.damage.contradictsLog

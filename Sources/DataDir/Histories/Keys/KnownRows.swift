@@ -54,13 +54,13 @@ package struct KnownRows: Sendable {
   /// - Complexity: O(*n* log *n*) in the rows
   init(_ sources: [HistorySource], _ log: KnownLog) throws {
     self.sources = sources
-    let found = try sources.map { try $0.witnesses.rows() }
+    let found = try sources.map { try $0.reader.rows() }
     all = found.map(\.rows)
     var list: [Copy] = []
     for (number, source) in sources.enumerated() {
-      let last = min(source.lastRevision, Self.lastPlausibleRevision(all[number], source.witnesses))
-      let end = min(last, try source.witnesses.revision())
-      let hasLostWrites = source.witnesses.damage.isMixed || source.witnesses.damage.mayBeUnwritten
+      let last = min(source.lastRevision, Self.lastPlausibleRevision(all[number], source.reader))
+      let end = min(last, try source.reader.revision())
+      let hasLostWrites = source.reader.damage.isMixed || source.reader.damage.mayBeUnwritten
       let firstLogged = hasLostWrites ? Ties.firstLogged(of: all[number], log.writes)?.main : nil
       for (position, row) in all[number].enumerated()
       where row.sum.main <= last && !source.givenUp.contains(row.revision) {
@@ -86,7 +86,7 @@ package struct KnownRows: Sendable {
   private func row(_ copy: Copy) -> HashedRow { all[Int(copy.source)][Int(copy.position)] }
 
   /// Nothing but its place proves the revision of a tombstone.
-  private static func lastPlausibleRevision(_ rows: [HashedRow], _ source: Witnesses) -> Int64 {
+  private static func lastPlausibleRevision(_ rows: [HashedRow], _ source: SourceReader) -> Int64 {
     let lastPut = rows.last { !$0.isTombstone }?.sum.main ?? 1
     let known = min(max(lastPut, source.compactRevision), revisionBound)
     return source.isDamaged
@@ -113,15 +113,15 @@ package struct KnownRows: Sendable {
     return best
   }
 
-  private mutating func takeSpans(_ found: [RowWitnesses]) throws {
+  private mutating func takeSpans(_ found: [HashedRows]) throws {
     var spans: [RowSpan] = []
     for (source, rows) in zip(sources, found) where source.hasAllKeys {
-      let end = Revision(main: try source.witnesses.revision(), sub: .max)
+      let end = Revision(main: try source.reader.revision(), sub: .max)
       let last = Revision(main: source.lastRevision, sub: .max)
       /// A compaction after a fork belongs to another history.
       func clipped(_ span: RowSpan) -> RowSpan? {
         let high = min(
-          span.range.upperBound == RowWitnesses.end ? end : span.range.upperBound,
+          span.range.upperBound == HashedRows.end ? end : span.range.upperBound,
           last
         )
         guard span.range.lowerBound < high, span.compacted <= source.lastRevision else {
@@ -131,12 +131,12 @@ package struct KnownRows: Sendable {
       }
       spans += rows.spans.compactMap(clipped)
       // The member's own tree counts if only other buckets are damaged.
-      let damage = source.witnesses.damage
+      let damage = source.reader.damage
       let isWhole =
-        try source.witnesses === sources[0].witnesses
-        ? rows.shown == [RowWitnesses.start...RowWitnesses.end] && damage.isOnlyOfOtherBuckets
-        : source.witnesses.isSound()
-      if case let compacted = source.witnesses.compactRevision, compacted <= source.lastRevision,
+        try source.reader === sources[0].reader
+        ? rows.shown == [HashedRows.start...HashedRows.end] && damage.isOnlyOfOtherBuckets
+        : source.reader.isSound()
+      if case let compacted = source.reader.compactRevision, compacted <= source.lastRevision,
         isWhole
       {
         soundCompactions.append(compacted)
@@ -161,8 +161,8 @@ package struct KnownRows: Sendable {
   /// Gives each part of the history the lowest compaction of all spans that cover it.
   private mutating func findCompactions(_ spans: [RowSpan]) {
     let ends = spans.flatMap { [$0.range.lowerBound, $0.range.upperBound] }
-    var points = [RowWitnesses.start]
-    for end in ends.sorted() + [RowWitnesses.end] where end != points.last { points.append(end) }
+    var points = [HashedRows.start]
+    for end in ends.sorted() + [HashedRows.end] where end != points.last { points.append(end) }
     var lowest = [Int64](repeating: .max, count: points.count - 1)
     for span in Set(spans) {
       let first = points.partitioningIndex { $0 >= span.range.lowerBound }
@@ -224,7 +224,7 @@ package struct KnownRows: Sendable {
   /// A stale leaf makes the compaction of its tree look earlier than it was. So where writes were
   /// lost, some revision up to that compaction must plainly lack a row.
   func mayHideDeletion(after alive: Int64, upTo compaction: Int64) -> Bool {
-    guard sources.contains(where: \.witnesses.damage.isMixed) else { return true }
+    guard sources.contains(where: \.reader.damage.isMixed) else { return true }
     let place = missing.partitioningIndex { $0.upperBound > alive }
     return alive < compaction && place < missing.count && missing[place].lowerBound <= compaction
   }
@@ -235,8 +235,8 @@ package struct KnownRows: Sendable {
   }
 
   /// Returns the source that a row is read from.
-  package func source(at position: Int) -> Witnesses {
-    sources[Int(copies[position].source)].witnesses
+  package func source(at position: Int) -> SourceReader {
+    sources[Int(copies[position].source)].reader
   }
 }
 

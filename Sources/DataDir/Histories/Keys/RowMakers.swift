@@ -23,7 +23,7 @@ package struct RowMakers {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  package init(log source: Witnesses, _ one: Witnesses, _ other: Witnesses) throws {
+  package init(log source: SourceReader, _ one: SourceReader, _ other: SourceReader) throws {
     log = try KnownLog([source], [one, other].map(HistorySource.init))
     match = EntryMatch(log, marks: [])
     let theirs = try other.rows()

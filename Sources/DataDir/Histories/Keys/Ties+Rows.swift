@@ -2,7 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import SchemaFormat
 
-extension Witnesses {
+extension SourceReader {
 }
 
 /// Finds the ties in a damaged database, where no tie is known to be right.
@@ -22,16 +22,20 @@ extension Ties {
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ rows: some Sequence<HashedRow>, _ writes: [HashedWrite], number: (UInt64) -> Int64) {
     let (unseen, ambiguous) = (0 as Int64, -1 as Int64)
-    var places = [WrittenContent: Int](minimumCapacity: writes.count)
+    var positions = [WrittenContent: Int](minimumCapacity: writes.count)
     var revisions = [Int64](repeating: unseen, count: writes.count)
     // A put that keeps the value or the lease can write any row of its key.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
-    for (place, write) in writes.enumerated() where write.kind == .put {
-      if places.updateValue(place, forKey: write.content) != nil { revisions[place] = ambiguous }
+    for (position, write) in writes.enumerated() where write.kind == .put {
+      if positions.updateValue(position, forKey: write.content) != nil {
+        revisions[position] = ambiguous
+      }
     }
     for row in rows where !row.isTombstone && !updated.contains(row.content.key) {
-      guard let place = places[row.content], revisions[place] != row.sum.main else { continue }
-      revisions[place] = revisions[place] == unseen ? row.sum.main : ambiguous
+      guard let position = positions[row.content], revisions[position] != row.sum.main else {
+        continue
+      }
+      revisions[position] = revisions[position] == unseen ? row.sum.main : ambiguous
     }
     func chain(without keys: Set<UInt64>) -> [Tie] {
       let tied = writes.indices.filter {
@@ -56,10 +60,10 @@ extension Ties {
     let ties = candidates.sorted { ($0.revision, $1.entry) < ($1.revision, $0.entry) }
     let idleCounts = ties.map { $0.entry - $0.revision }
     var (ends, previous) = ([Int](), [Int?]())
-    for (place, count) in idleCounts.enumerated() {
+    for (position, count) in idleCounts.enumerated() {
       let length = ends.partitioningIndex { idleCounts[$0] > count }
       previous.append(length > 0 ? ends[length - 1] : nil)
-      if length == ends.count { ends.append(place) } else { ends[length] = place }
+      if length == ends.count { ends.append(position) } else { ends[length] = position }
     }
     return ends.last.map { sequence(first: $0) { previous[$0] }.map { ties[$0] } } ?? []
   }

@@ -84,7 +84,8 @@ struct UnknownChanges: Sendable {
 
   /// Whether changes of some revisions may be hidden.
   func overlaps(_ revisions: ClosedRange<Int64>) -> Bool {
-    let place = ordered.partitioningIndex { $0.revisions.upperBound >= revisions.lowerBound }
-    return place < ordered.count && ordered[place].revisions.lowerBound <= revisions.upperBound
+    let position = ordered.partitioningIndex { $0.revisions.upperBound >= revisions.lowerBound }
+    return position < ordered.count
+      && ordered[position].revisions.lowerBound <= revisions.upperBound
   }
 }

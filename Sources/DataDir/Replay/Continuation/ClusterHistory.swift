@@ -14,7 +14,7 @@ internal import SchemaFormat
 /// log give every state between the backup and the end of the log, also behind a compaction.
 package final class ClusterHistory {
   /// The sources that are used; the one that was named first is the first.
-  package let sources: [Witnesses]
+  package let sources: [SourceReader]
   /// The file layouts of these sources.
   package var layouts: [DataDirLayout] { sources.map(\.layout) }
   /// Further paths that are not used, or not proven to be of this history, each with the reason.
@@ -31,7 +31,7 @@ package final class ClusterHistory {
   /// Paths of the databases that may be of another history.
   let unprovenPaths: Set<String>
 
-  private let lineage: Lineage
+  private let related: RelatedSources
   private var directories: [String: LoggedDirectory] = [:]
   private var revisions: [String: Int64?] = [:]
 
@@ -64,21 +64,21 @@ package final class ClusterHistory {
       let report = try confirm(layout) {
         try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
       }
-      return try Witnesses(report, on: files, runner: runner, progress: progress)
-        ?? Witnesses(layout, on: files, runner: runner, progress: progress)
+      return try SourceReader(report, on: files, runner: runner, progress: progress)
+        ?? SourceReader(layout, on: files, runner: runner, progress: progress)
     }
     let further = try all.dropFirst().flatMap { try audit.parts(of: $0, beside: all[0]) }
-    self.init(try Lineage(all[0], further), in: files, progress: progress)
+    self.init(try RelatedSources(all[0], further), in: files, progress: progress)
   }
 
   /// Uses the first source, and those that have its log or may have it.
-  package init(_ lineage: Lineage, in files: any FileSystem, progress: any ProgressSink) {
-    (self.lineage, self.files, self.progress) = (lineage, files, progress)
-    let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
-    sources = [lineage.own] + used.map(\.source)
+  package init(_ related: RelatedSources, in files: any FileSystem, progress: any ProgressSink) {
+    (self.related, self.files, self.progress) = (related, files, progress)
+    let used = related.relatives.filter { $0.use == .everything || $0.use == .unproven }
+    sources = [related.own] + used.map(\.source)
     damagedPaths = Set(sources.filter(\.hasDatabaseError).compactMap(\.layout.database?.path))
     unprovenPaths = Set(used.filter(\.isUnproven).compactMap(\.source.layout.database?.path))
-    remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
+    remarks = related.relatives.filter { $0.use != .everything }.map { relative in
       let reason = relative.remark ?? "it is from before the restore that began this WAL"
       return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)
     }
@@ -86,7 +86,7 @@ package final class ClusterHistory {
 
   /// Returns the same history without some of its databases.
   package func excluding(_ paths: Set<String>) -> ClusterHistory {
-    let rest = ClusterHistory(lineage, in: files, progress: progress)
+    let rest = ClusterHistory(related, in: files, progress: progress)
     (rest.directories, rest.revisions) = (directories, revisions)
     rest.excludedPaths = excludedPaths.union(paths)
     return rest
@@ -94,14 +94,14 @@ package final class ClusterHistory {
 
   /// A warning for each source that differs from the first in a row, if neither has errors.
   package var differences: [String] {
-    let isSound = { (source: Witnesses) in
+    let isSound = { (source: SourceReader) in
       source.layout.database.map { !self.damagedPaths.contains($0.path) } == true
     }
-    return lineage.relatives.compactMap { relative in
-      guard let revision = relative.kinship.differingRevision, relative.kinship.kind == .same,
-        isSound(lineage.own), isSound(relative.source)
+    return related.relatives.compactMap { relative in
+      guard let revision = relative.relation.differingRevision, relative.relation.kind == .same,
+        isSound(related.own), isSound(relative.source)
       else { return nil }
-      return "\(shown(lineage.own.path)) and \(shown(relative.source.path)) differ in a row at "
+      return "\(shown(related.own.path)) and \(shown(relative.source.path)) differ in a row at "
         + "revision \(revision); `assay repair` with both may give better keys"
     }
   }
@@ -248,13 +248,13 @@ package final class ClusterHistory {
   }
 }
 
-extension Witnesses {
+extension SourceReader {
   /// Whether `verify` has found an error in the database, or in the checksum of a backup.
   fileprivate var hasDatabaseError: Bool {
     let causes = report?.groups.flatMap(\.causes).filter { $0.severity == .error } ?? []
     let isWrong = causes.contains {
       $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
     }
-    return (isWrong || isDamaged) && !damage.isOnlyOutrun
+    return (isWrong || isDamaged) && !damage.onlyShowsLaterWrites
   }
 }

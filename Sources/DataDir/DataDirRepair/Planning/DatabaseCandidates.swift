@@ -1,0 +1,140 @@
+internal import BoltFormat
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import Findings
+internal import Histories
+
+/// Finds the databases that exist as files, and with which the member may go on.
+///
+/// It hands on a ``DatabaseChoice`` for each. Only the proof tells whether one of them is right.
+struct DatabaseCandidates {
+  private let input: RepairInput
+
+  private var report: TargetReport { input.report }
+  private var parts: DirectoryParts { input.parts }
+  private var fileSystem: any FileSystem { input.fileSystem }
+
+  init(_ input: RepairInput) { self.input = input }
+
+  /// Returns the undamaged databases of the sources with the same log, the newest first.
+  func databasesOfPeers(areFar: Bool) throws -> [DatabaseChoice] {
+    try databases(of: input.peers.filter { $0.relative.source.isFar == areFar })
+  }
+
+  /// Returns the undamaged databases of some sources, the newest first.
+  func databases(of sources: [Source]) throws -> [DatabaseChoice] {
+    try sources.filter(\.hasSoundDatabase).compactMap { source in
+      guard let index = source.parts.backend?.consistentIndex,
+        !source.report.findings.contains(where: { $0.severity == .error && $0.has(.deletable) })
+      else { return nil }
+      let step = RepairStep.copyDatabase(from: source.report.path, index: index)
+      return DatabaseChoice(source.report, try substitution(by: source.report), [step])
+    }.ordered { $0.index > $1.index }
+  }
+
+  /// Returns the databases with which a restore may have begun the log, the proven ones first.
+  ///
+  /// The member's own is among them if it has no row of its log: the backup was copied over it.
+  /// Of those without a proof, only the ones count that fit best: by the transactions of the log,
+  /// and then by their leases, users and roles. Backups come first, and of them the newest.
+  func origins() throws -> [DatabaseChoice] {
+    let own = input.related.own
+    guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
+    func named(isProven: Bool) -> [SourceReader] {
+      input.sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }
+        .ordered { $0.parts.backend?.consistentIndex ?? 0 > $1.parts.backend?.consistentIndex ?? 0 }
+        .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+        .map(\.relative.source).ordered { $0.isSealed && !$1.isSealed }
+    }
+    let isCopied =
+      try own.damage.skippedRestore != nil
+      || parts.backend?.consistentIndex ?? 0 > index && EarlierRestore(own).hasNoRowOfItsLog()
+    let proven = named(isProven: true)
+    let all = try (proven + named(isProven: false) + (isCopied ? [own] : [])).map {
+      (source: $0, fit: try OriginFit($0, under: own))
+    }
+    let best = all.compactMap(\.fit?.score).max()
+    let likely = all.filter { $0.fit?.score == best }.map(\.source)
+    let fitting = try likely.filter { try OriginBuckets($0).fit(own) != .contradicted }
+    var chosen = fitting.isEmpty ? likely : fitting
+    // If nothing tells them apart, the copied backup is the most likely one.
+    if chosen.contains(where: { $0 === own }) {
+      try chosen.removeAll {
+        try $0.report?.facts.hashKV != report.facts.hashKV
+          || !OriginBuckets($0).isSame(as: OriginBuckets(own))
+      }
+    }
+    chosen += proven
+    let compacted = parts.wal?.compactions.map(\.revision).first {
+      (1..<MemberCommands.plausibleRevisionBound).contains($0)
+    }
+    return try all.compactMap { source, fit in
+      guard let origin = source.report, chosen.contains(where: { $0 === source }) else {
+        return nil
+      }
+      let revision = origin.parts?.backend?.revision ?? 1
+      var bump = fit?.bump ?? 0
+      // A compaction past all writes suggests a bump. Use an upper bound, so no revision goes back.
+      if bump == 0, !proven.contains(where: { $0 === source }), let compacted,
+        compacted - revision > parts.wal?.lastKnownIndex ?? .max
+      {
+        bump = compacted - revision
+      }
+      var choice = DatabaseChoice(
+        origin: try substitution(by: origin),
+        .restoreAgain(from: origin.path, index: index, bump: bump),
+        index: index,
+        revision: revision + bump
+      )
+      choice.isBumped = bump > 0
+      return choice
+    }
+  }
+
+  /// Returns the changes that put the database of a source in the place of the member's.
+  private func substitution(by source: TargetReport) throws(FileError) -> FileChanges {
+    guard let path = parts.layout.database?.path, let file = source.parts?.layout.database?.path
+    else { return FileChanges() }
+    var changes = try withoutDigest(file, as: path)
+    changes.substitutes[path] = file
+    return changes
+  }
+
+  /// Returns the cut that takes the SHA-256 off a backup, which would not match after a change.
+  private func withoutDigest(_ file: String, as path: String)
+    throws(FileError) -> FileChanges
+  {
+    var changes = FileChanges()
+    let byteCount = try fileSystem.status(file).byteCount
+    if byteCount % 512 == 32 { changes.cuts[path] = byteCount - 32 }
+    return changes
+  }
+
+  /// Returns the state of a damaged database before its last commit; nil if it is damaged, too.
+  func olderState() throws -> DatabaseChoice? {
+    guard !input.isOwnDatabaseUsable, let part = parts.layout.database, parts.backend != nil,
+      !report.findings.contains(where: { $0.isOne(of: [.otherTreeDamaged, .databaseUnrestored]) })
+    else { return nil }
+    let database = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    guard let active = database.activeMeta, let newer = database.metas[active],
+      let older = database.metas[1 - active], older.isValid, older.txid != newer.txid
+    else { return nil }
+    // Both meta pages are then the same, so one is left if the next commit is interrupted.
+    let offset = active * database.pageByteCount + Meta.pageOffset
+    var changes = try withoutDigest(part.path, as: part.path)
+    changes.patches[part.path] = FileChanges.Patch(offset: offset, bytes: older.encoded())
+    guard try input.checks.isDatabaseSound(changes) else { return nil }
+    var all = input.logChanges.files
+    all.add(changes)
+    let result = try input.checks.verify(all)
+    // Such a state can be so old that a server takes a `.snap.db` file instead.
+    guard !result.concernsDatabase, result.parts?.layout.database == part,
+      !result.findings.contains(where: { $0.problem == .keyBounds })
+    else { return nil }
+    return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
+  }
+
+}

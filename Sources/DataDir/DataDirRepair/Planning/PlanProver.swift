@@ -1,0 +1,161 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import Findings
+internal import Histories
+internal import RepairProof
+internal import Replay
+internal import SchemaFormat
+
+/// Takes a proposal, and hands it on with its proof and its losses, or refuses it.
+///
+/// It adds the steps without which etcd would not serve the result.
+struct PlanProver {
+  let input: RepairInput
+  /// Says of a proposal what the proof can check.
+  var claims: ClaimMaker
+
+  private var parts: DirectoryParts { input.parts }
+  private var goal: RepairGoal { input.goal }
+
+  init(_ input: RepairInput) {
+    self.input = input
+    claims = ClaimMaker(
+      pool: input.pool,
+      open: input.checks.open,
+      isVouchedFor: input.goal.keptHistory == .wal
+    )
+  }
+
+  /// Returns a proposal with its proof; it is made again if it leaves other members apart.
+  ///
+  /// With `--keep database`, nothing joins the chosen history without a link.
+  func proven(_ propose: (Proposals) throws -> RepairPlan?, isLinked: Bool = true) throws
+    -> RepairPlan?
+  {
+    for rule in [nil] + MembershipChange.LearnerRule.allCases {
+      let proposals = Proposals(input, learnerRule: rule, isLinked: isLinked)
+      guard var plan = try propose(proposals) else { return nil }
+      do {
+        try prove(&plan)
+      } catch RepairRefusal.wouldForget where rule == nil && !input.peers.isEmpty && plan.log != nil
+      {
+        continue
+      }
+      if let kept = input.choice?.kept, kept.part == .database,
+        plan.proof?.outcome(of: .link) != .holds
+      {
+        guard !plan.losses.contains(where: isOfUnlinkedSource) else { return nil }
+        if isLinked, kept.isAsked { return try proven(propose, isLinked: false) }
+      }
+      if !proposals.change.leavesLearnersApart(plan) || rule == .remove { return plan }
+    }
+    return nil
+  }
+
+  /// Proposes the wanted revision from the rows of all sources; nil if they do not prove it.
+  func planOfMoment(by states: StateProposals) throws -> RepairPlan? {
+    guard case .revision(let revision) = goal.moment,
+      var plan = try ifReached({ try states.provenPlan(at: revision) })
+    else { return nil }
+    try prove(&plan)
+    return plan.proof?.outcome(of: .base) == .holds ? plan : nil
+  }
+
+  /// Adds the choice of a history to a plan, with the losses of the other one.
+  func withChoice(_ plan: RepairPlan) throws -> RepairPlan {
+    guard let choice = input.choice, case .repair(let steps, let promise) = plan.verdict else {
+      return plan
+    }
+    var plan = plan
+    (plan.verdict, plan.keptHistory) = (
+      .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
+    )
+    var claim = try claims.claim(of: plan, promise)
+    claim.setsLogAside = choice.kept.part == .database
+    try plan.take(claim, in: choice.whole)
+    return plan
+  }
+
+  private func isOfUnlinkedSource(_ loss: DataLoss) -> Bool {
+    guard case .unprovenSource(let path) = loss.subject else { return false }
+    return path != parts.layout.database?.path
+  }
+
+  /// Gives a plan its proof, and the losses that this names.
+  ///
+  /// - Throws: ``RepairRefusal`` if no loss that the operator accepts makes the result safe.
+  func prove(_ plan: inout RepairPlan) throws {
+    guard case .repair(var steps, let promise) = plan.verdict else {
+      preconditionFailure("the proposal for \(plan.path) is no repair")
+    }
+    plan.goal = goal
+    var claim = try claims.claim(of: plan, promise)
+    if input.related.own.isDamaged, claim.result.locksEverybodyOut {
+      steps.append(.disableAuth)
+      plan.edits.append(.disableAuth)
+      claim = try claims.claim(of: plan, promise)
+    }
+    if let step = downgradeStep(for: claim.result), !plan.repeatsDowngrade { steps.append(step) }
+    if claim.result.isAlone, let reason = try LaterVoters(input).objectionToBeingAlone() {
+      throw reason
+    }
+    let proof = try plan.take(claim, in: input.pool)
+    if proof.outcome(of: .end) == .holds { plan.wipedRanges = [] }
+    if !plan.wipedRanges.isEmpty { steps.append(.zeroFreePages(count: plan.wipedRanges.count)) }
+    plan.verdict = .repair(steps, promise)
+    guard proof.outcome(of: .run) != .undecided else { throw RepairRefusal.noDatabase(nil) }
+    guard !claim.result.isAlone else { return }
+    if plan.restoresAgain, proof.outcome(of: .link) != .holds { throw RepairRefusal.originUnproven }
+    if let loss = plan.losses.first(where: \.splitsCluster), proof.outcome(of: .end) != .holds {
+      throw loss.isOfEntries ? RepairRefusal.wouldForget(loss) : .wouldDiffer(loss)
+    }
+    guard proof.outcome(of: .quorum) == .holds else { throw RepairRefusal.voteUnknown }
+    if let loss = plan.losses.first(where: \.splitsCluster) {
+      throw RepairRefusal.wouldDiffer(loss)
+    }
+  }
+
+  /// Returns the step for a database that is from before a downgrade in the WAL; otherwise nil.
+  ///
+  /// etcd compares its own version with that of the cluster before it applies any entry.
+  ///
+  /// > Source: `membership.MustDetectDowngrade`.
+  private func downgradeStep(for result: RepairResult) -> RepairStep? {
+    let value = result.buckets[.cluster]?[Array(ClusterKey.clusterVersion.rawValue.utf8)]
+    let entries = (parts.wal?.keptEntries ?? []).filter {
+      $0.index > result.consistentIndex && $0.index <= result.lastIndex
+    }
+    // A restore can also lower the version, and then the older release starts.
+    guard entries.contains(where: { $0.payload.kind == .downgradeInfoSet }),
+      let stored = value.flatMap({ SemanticVersion(parsing: $0.rawSpan) }),
+      let last = entries.compactMap(\.payload.clusterVersion).last.flatMap({ SemanticVersion($0) }),
+      last < stored
+    else { return nil }
+    return .repeatDowngrade(from: stored.majorMinor, to: last.majorMinor)
+  }
+}
+
+extension RepairPlan {
+  /// Checks a claim about it against some sources, and keeps what is proven.
+  @discardableResult
+  mutating func take(_ claim: Claim, in pool: SourcePool, without paths: [String] = []) throws
+    -> Proof
+  {
+    let proof = try Proof(of: claim, in: try pool.all().filter { !paths.contains($0.path) })
+    (self.proof, own) = (proof, pool.related.own)
+    losses = try LossList.losses(by: proof, of: claim, in: pool)
+    basis = ProofBasis(claim)
+    return proof
+  }
+}
+
+extension RepairResult {
+  /// Whether auth is on, and there is no user `root` with the role `root`.
+  fileprivate var locksEverybodyOut: Bool {
+    let root = buckets[.authUsers]?[Array(AuthKey.rootName.utf8)].flatMap { AuthUser(ifValid: $0) }
+    return buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] == [1]
+      && root?.roles.contains(AuthKey.rootName) != true
+  }
+}

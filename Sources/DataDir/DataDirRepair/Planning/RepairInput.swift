@@ -1,0 +1,109 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import Histories
+internal import Replay
+internal import SchemaFormat
+
+/// What the search for a repair is given: the member, the further sources, and the goal.
+struct RepairInput {
+  /// The slow questions that a search asks.
+  struct Checks {
+    /// Verifies the directory as it would be after some changes.
+    let verify: (FileChanges) throws -> TargetReport
+    /// Checks only the database, which is quicker.
+    let isDatabaseSound: (FileChanges) throws -> Bool
+    /// Finds out what the log of a member leads to.
+    let rebuild: (SourceReader) throws -> DatabaseRebuild
+    /// Verifies a single database.
+    let open: (_ path: String) throws -> SourceReader?
+  }
+
+  /// The report on the damaged directory.
+  let report: TargetReport
+  /// Its parts.
+  let parts: DirectoryParts
+  /// What other members and backups can give to its history.
+  let related: RelatedSources
+  /// These sources.
+  let sources: [Source]
+  /// Those of them that have the same log.
+  var peers: [Source] { sources.filter { $0.relative.use == .everything } }
+  /// Those of them whose logs prove what this one held.
+  let peerLogs: [PeerLog]
+  /// File system with the directories.
+  let fileSystem: any FileSystem
+  let checks: Checks
+  let progress: any ProgressSink
+  /// What any plan does to a log that stays.
+  let logChanges: WALChanges
+  /// What a plan is to reach.
+  let goal: RepairGoal
+  /// What a plan may change.
+  var scope: RepairScope { goal.scope }
+
+  /// Whether the database or the WAL is kept; nil if the search uses both.
+  var choice: HistoryChoice?
+
+  /// The facts of all sources.
+  let pool: SourcePool
+  /// Whether records of other sources were put into the WAL.
+  let isMended: Bool
+
+  /// Sorts the sources; `unmended` is the last entry of the WAL before records were put into it.
+  init(
+    _ related: RelatedSources,
+    _ goal: RepairGoal,
+    segments: [String],
+    unmended: UInt64?,
+    on fileSystem: any FileSystem,
+    _ checks: Checks,
+    progress: any ProgressSink
+  ) throws {
+    guard let report = related.own.report, let parts = report.parts else {
+      preconditionFailure("\(related.own.path) is not verified")
+    }
+    (self.report, self.parts, self.related, self.goal) = (report, parts, related, goal)
+    (self.fileSystem, self.checks, self.progress) = (fileSystem, checks, progress)
+    sources = related.relatives.compactMap(Source.init)
+    peerLogs = sources.compactMap { PeerLog($0, for: parts) }
+    logChanges = try WALChanges(parts, on: fileSystem)
+    pool = SourcePool(related, goal, segments: segments, unmended: unmended, on: fileSystem)
+    isMended = unmended != nil
+  }
+
+  /// Whether the member needs others for a quorum.
+  var needsOthers: Bool { MemberIdentity(self).needsOthers }
+
+  /// Whether the member is the only voter afterwards.
+  var isAlone: Bool {
+    // A database that is kept without its WAL may list the members of another cluster.
+    report.kind == .dataDir
+      && (goal.goesOnAlone || choice?.kept.part == .database
+        || !needsOthers)
+  }
+
+  /// Whether the member's database can stay as it is.
+  var isOwnDatabaseUsable: Bool {
+    guard report.kind == .dataDir else { return false }
+    return !report.concernsDatabase && parts.backend != nil && !related.own.damage.isMixed
+  }
+
+  /// The lone member of the WAL, if the database has the members of another cluster; otherwise nil.
+  var membershipBesideForeignDatabase: Membership? {
+    guard let wal = parts.wal, peers.isEmpty,
+      report.findings.contains(where: { $0.problem == .databaseForeign && $0.severity == .error })
+    else { return nil }
+    let logged = parts.membership(at: wal.soundPart?.lastIndex ?? wal.lastValidIndex)
+    return logged.members.map(\.id) == [wal.metadata?.nodeID] ? logged : nil
+  }
+
+  /// Returns a plan that does nothing, for a reason.
+  func refused(_ reason: RepairRefusal) -> RepairPlan {
+    let isEmpty = related.relatives.isEmpty && report.startsEmpty
+    return RepairPlan(report, on: fileSystem, .refused(isEmpty ? .noData : reason))
+  }
+
+}

@@ -1,0 +1,165 @@
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirWriting
+internal import Environment
+internal import Histories
+internal import RepairProof
+internal import Replay
+internal import SchemaFormat
+
+/// The keys from which a member that is alone goes on, with a new database and a new log.
+struct KeptState: Sendable {
+  enum Origin {
+    /// A sound database or the empty state, and entries, of these sources.
+    case files(RelatedSources)
+    /// The rows of a damaged database, up to their revision.
+    case rows(JoinedRows)
+    /// The newest value of each key that any page or entry has.
+    case salvage
+  }
+
+  /// Which state of the cluster they are.
+  let state: RepairResult.State
+  /// Where they come from.
+  let origin: Origin
+  /// Reads the keys.
+  let read: @Sendable () throws -> ExportedKeys
+}
+
+/// Makes a plan of some keys, for a member that is alone; no plan has a proof yet.
+///
+/// Raft's index and the revision go forward in all these results, so that clients with a cache
+/// notice.
+struct StateProposals {
+  private let proposals: Proposals
+  /// What the WAL leads to from its first entry on; nil if that is not known.
+  private let rebuild: DatabaseRebuild?
+
+  private var input: RepairInput { proposals.input }
+  private var parts: DirectoryParts { input.parts }
+  private var related: RelatedSources { input.related }
+
+  init(_ proposals: Proposals, rebuild: DatabaseRebuild? = nil) {
+    (self.proposals, self.rebuild) = (proposals, rebuild)
+  }
+
+  /// Proposes to go on from the keys of an earlier moment.
+  ///
+  /// - Throws: ``RepairRefusal``; `LogMomentError` or `RangeError` if no file leads to the moment.
+  func plan(keeping state: EarlierState, on files: any FileSystem) throws -> RepairPlan {
+    guard input.isAlone else { throw RepairRefusal.notAlone }
+    let read: @Sendable () throws -> ExportedKeys = { [progress = input.progress] in
+      try state.read(in: files, progress: progress)
+    }
+    let keys = try read()
+    guard !keys.lacksRows else { throw RepairRefusal.noDatabase(nil) }
+    let kept = KeptState(
+      state: .earlier(revision: keys.revision, index: keys.index),
+      origin: .files(state.related),
+      read: read
+    )
+    let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
+    return try plan(keeping: kept, at: keys.revision, step)
+  }
+
+  /// Proposes to go on from a revision at which the sources prove every key.
+  func provenPlan(at revision: Int64) throws -> RepairPlan {
+    let history = try related.history()
+    let rows = try JoinedRows(history, of: related, at: history.moment(atRevision: revision))
+    let compacted = related.own.compactRevision
+    let all = try JoinedRows(
+      history,
+      of: related,
+      at: history.moment(atRevision: revision),
+      compacted: compacted <= revision ? compacted : 1,
+      keeping: related.own
+    )
+    let state = KeptState(state: .earlier(revision: revision, index: nil), origin: .rows(all)) {
+      [buckets = try smallBuckets()] in
+      try rows.keys(buckets: buckets)
+    }
+    return try plan(keeping: state, at: revision, .provenKeys(revision: revision))
+  }
+
+  /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
+  ///
+  /// This is the last resort, for files in which nothing tells how the pages fit the log.
+  func salvagePlan() throws -> RepairPlan? {
+    guard input.isAlone else { return nil }
+    let history = try related.history().guessed(through: nil)
+    let hasEntries = try related.logs.contains { try !$0.log().runs.isEmpty }
+    guard try history.rows.count > 0 || hasEntries || !related.own.rows().rows.isEmpty else {
+      return nil
+    }
+    let rows = try JoinedRows(
+      history,
+      of: related,
+      at: history.moment(atRevision: history.lastRevision)
+    )
+    let state = KeptState(state: .mixed, origin: .salvage) { [buckets = try smallBuckets()] in
+      try rows.keys(buckets: buckets)
+    }
+    let keys = try state.read()
+    return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
+  }
+
+  /// Returns each bucket but `key` from the first database that has it whole, or else from the log.
+  private func smallBuckets() throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
+    let databases =
+      [related.own] + related.relatives.filter { $0.lastRevision == .max }.map(\.source)
+    var buckets = rebuild?.smallBuckets.mapValues(\.byKey) ?? [:]
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      let found = try databases.map { try $0.pairs(of: bucket) }
+      let best = found.first { $0.isWhole && !$0.pairs.isEmpty }?.pairs
+      buckets[bucket] = best ?? buckets[bucket] ?? found[0].pairs
+    }
+    let lost = try [EtcdBucket.lease, .auth, .authUsers, .authRoles].filter {
+      try !related.own.pairs(of: $0).isWhole
+    }
+    guard !lost.isEmpty, databases.count > 1 else { return buckets }
+    // The WAL may have changed these since the other databases.
+    let state = EarlierState(at: .end, of: try related.withoutUnproven(), trustsDatabase: false)
+    let later = try ifReached { try state.read(in: input.fileSystem, progress: input.progress) }
+    guard let later,
+      later.index ?? 0 > databases.dropFirst().compactMap(\.consistentIndex).max() ?? 0
+    else { return buckets }
+    let replayed = try later.buckets()
+    for bucket in lost { buckets[bucket] = replayed[bucket]?.byKey ?? [:] }
+    return buckets
+  }
+
+  private func plan(keeping state: KeptState, at last: Int64, _ step: RepairStep) throws
+    -> RepairPlan
+  {
+    let all = [parts] + input.peers.map(\.parts)
+    let marks =
+      all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
+      + [related.own.consistentIndex]
+    let index = marks.compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
+    let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
+    let revision = max(known.max() ?? 0, try revisionOfClients()) + MemberCommands.revisionBump
+    return try proposals.plan(
+      refounding: DatabaseChoice(state, step, index: max(index ?? 0, 1), revision: revision)
+    )
+  }
+
+  /// Returns the highest revision that a request names or any source has; 0 for none.
+  ///
+  /// It shows an earlier bump, also if the rows since then are lost.
+  private func revisionOfClients() throws -> Int64 {
+    let named =
+      try (parts.wal?.compactions.map(\.revision) ?? [])
+      + related.own.log().writes.compactMap(\.expectedRevision)
+      + related.relatives.map { try $0.source.revision() }
+    // A request can name any number.
+    return named.filter { $0 < MemberCommands.plausibleRevisionBound }.max() ?? 0
+  }
+
+}
+
+/// Returns what some work gives; nil if the files do not lead there.
+func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
+  do { return try work() } catch let error as FileError {
+    if case .notFound = error { return nil } else { throw error }
+  } catch { return nil }
+}

@@ -1,0 +1,139 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+
+/// Compares the rows of two databases, for a ``SourceRelation``.
+enum RowEvidence {
+  typealias Outcome = SourceRelation.Outcome
+
+  /// Whether the later database has kept keys alive that the earlier one has deleted or made anew.
+  ///
+  /// A `create_revision` outlasts every compaction. One difference may be a flipped bit.
+  static func haveOtherCreations(_ one: SourceReader, _ other: SourceReader) throws -> Bool {
+    guard try one.isSound() && other.isSound() else { return false }
+    let both = try one.revision() < other.revision() ? [one, other] : [other, one]
+    let created = try both.map { source in
+      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.numbers.createRevision) }) {
+        $1
+      }
+    }
+    let end = try both[0].revision()
+    let wrong = created[1].filter { $1 > 0 && $1 <= end && created[0][$0] ?? $1 != $1 }
+    return wrong.count > 1
+  }
+
+  /// Whether two members without errors have applied one log to different databases.
+  ///
+  /// An entry adds at most one revision, so their revisions must not differ by more than their
+  /// consistent indexes do.
+  static func haveOtherBeginnings(_ one: SourceReader, _ other: SourceReader) throws -> Bool {
+    guard one.report?.verdict != .errors, other.report?.verdict != .errors,
+      try one.isSound() && other.isSound(),
+      let first = one.consistentIndex, let second = other.consistentIndex
+    else { return false }
+    if try EarlierRestore(one).wasRestoredApart(from: other) { return true }
+    let distance = try one.revision().distance(to: other.revision()).magnitude
+    // Older releases can store a consistent index that is a few entries off.
+    return distance > 8 && distance - 8 > max(first, second) - min(first, second)
+  }
+
+  /// Whether a member without a WAL and another source have values that no flipped bit explains.
+  private static func isOtherWrite(_ rows: (source: SourceReader, row: HashedRow)...) throws -> Bool
+  {
+    guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),
+      try rows.contains(where: {
+        try $0.source.layout.kind == .dataDir && $0.source.log().entries.isEmpty
+      })
+    else { return false }
+    let values = try rows.map { try $0.source.pair(of: $0.row)?.value ?? [] }
+    return zip(values[0], values[1]).count { $0 != $1 && $0 != 0 && $1 != 0 } > 1
+  }
+
+  /// Compares the rows that two databases have at the same revisions.
+  ///
+  /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
+  /// and leaves their key or their value.
+  static func compareRows(_ one: SourceReader, _ other: SourceReader) throws -> Outcome {
+    var rest = try other.rows().rows[...]
+    var pairs: [(left: HashedRow, right: HashedRow, sameCount: Int, shared: Int64?)] = []
+    var (sameCount, shared) = (0, Int64?.none)
+    for row in try one.rows().rows where row.isIntact {
+      rest = rest.drop { $0.revision < row.revision }
+      let matches = rest.prefix { $0.revision == row.revision }.filter(\.isIntact)
+      if matches.contains(where: { $0.sum.isEqual(to: row.sum) }) {
+        (sameCount, shared) = (sameCount + 1, row.sum.main)
+      } else if let match = matches.first(where: \.isReached) ?? matches.first {
+        // Nothing but its place proves the revision of a tombstone.
+        if row.isTombstone && one.isDamaged || match.isTombstone && other.isDamaged { continue }
+        pairs.append((row, match, sameCount, shared))
+      }
+    }
+    let proofs = try [one, other].map { source in
+      pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
+    }
+    let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
+    let fork = try pairs.indices.first { position in
+      let (left, right, before, _) = pairs[position]
+      let isNear =
+        left.content.key == right.content.key || left.content.value == right.content.value
+      let isLikeDamage = isNear && left.sum.byteCount == right.sum.byteCount
+      // A bit may have flipped before the backup got its checksum; the rows after it then agree.
+      let mayBeFlip = isLikeDamage && pairs.count <= 2 && sameCount - before >= 8
+      let areProven =
+        (one.isSealed && !mayBeFlip || proofs[0].contains(left.content))
+        && (other.isSealed && !mayBeFlip || proofs[1].contains(right.content))
+        && left.content != right.content
+      // A free page may have a row of the server that a backup came from, beside the right one.
+      let areOnly = zip([left, right], all).allSatisfy { row, rows in
+        row.isReached || rows.copies(at: row.revision).count == 1
+      }
+      let count = pairs.count - position
+      if areSound, before == sameCount, try isOtherWrite((one, left), (other, right)) {
+        return true
+      }
+      return areProven
+        || !isLikeDamage && (areSound || areOnly && left.content.key != right.content.key)
+        || count >= 3 && count > sameCount - before
+    }
+    if let fork { shared = pairs[fork].shared }
+    let conflict = fork.map { SourceRelation.Evidence.otherRow(pairs[$0].left.sum.main) }
+    let near = pairs.last { $0.left.content.key == $0.right.content.key }?.left.sum.main
+    let compared = fork == nil ? shared.map { max($0, near ?? 0) } : nil
+    return Outcome(
+      shared: shared.map(SourceRelation.Evidence.sameRow),
+      conflict: conflict,
+      revision: shared,
+      comparedRevision: compared,
+      similarRevision: fork == nil ? pairs.last?.left.sum.main : nil
+    )
+  }
+
+  /// Returns the first write after a shared revision that the later of two sound databases never had.
+  ///
+  /// After a compaction or a bump, forks have no revision in common. But a compaction never keeps
+  /// an older row of a key in the place of a newer one. One such key may be a flipped bit.
+  static func firstUndoneWrite(_ one: SourceReader, _ other: SourceReader, after shared: Int64)
+    throws
+    -> Int64?
+  {
+    guard try one.isSound() && other.isSound() else { return nil }
+    let both = try one.revision() < other.revision() ? [one, other] : [other, one]
+    let end = try both[0].revision()
+    guard end > shared else { return nil }
+    let newest = try both.map { source in
+      let rows = try source.rows().rows.prefix { $0.sum.main <= end }
+      return Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+    }
+    let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
+    guard undone.count == 1, let (key, revision) = undone.first else { return undone.values.min() }
+    // One key is enough if its rows share a `create_revision`, which rules out a flipped bit.
+    let rows = try both.map { try $0.rows().rows.filter { $0.content.key == key } }
+    guard let kept = rows[1].last(where: { $0.sum.main <= end }), !kept.isTombstone else {
+      return nil
+    }
+    let isOfKey = { (row: HashedRow) in row.numbers.createRevision == kept.numbers.createRevision }
+    let later = rows[0].filter { $0.revision > kept.revision }
+    return rows[0].contains(where: isOfKey) && (later.count > 1 || later.contains(where: isOfKey))
+      ? revision : nil
+  }
+}
