@@ -167,12 +167,12 @@ private struct TwoHistories {
     let mixed = foreignKeys(mixedInto: outcome).map(\.text)
     try choices.hold(mixed.isEmpty, "\(mixed) are served beside keys of the other history")
     try trial.oracle.check(outcome)
-    guard isDatabaseSpared else { return }
+    // With earlier rows of the WAL's history, a database that differs elsewhere looks only damaged.
+    guard isDatabaseSpared, !isWithoutOwnRevision else { return }
     let buckets: Set<EtcdBucket> = [.key, .lease, .authUsers, .authRoles]
     for item in outcome.served.differences(from: other.state, in: buckets, withRevisions: false)
     where other.state[item] != nil {
-      // With the rows of the WAL's history, a database that differs elsewhere looks only damaged.
-      guard item.bucket == .key || !isWithoutOwnRevision else { continue }
+
       try choices.hold(
         outcome.losses.contains { $0.names(item) },
         "\(item.text) of the copied database is not kept, and not named"

@@ -84,8 +84,11 @@ package enum RepairLaws {
         return try choices.hold(hasPeers && isMark, "refused")
       }
       if trial.oracle.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
-        let wrong = trial.oracle.wrongItems(in: outcome).map(\.text)
-        try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
+        // A learner cannot stay beside a result that is not proven.
+        let wrong = trial.oracle.wrongItems(in: outcome).filter { item in
+          item.bucket != .members || !outcome.losses.contains { $0.names(item) }
+        }
+        try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) differ, although the files have all")
       } else if !mayBeUnseen {
         try trial.oracle.check(outcome)
       }

@@ -46,11 +46,16 @@ struct ConsistentSearch {
     let later = try newestProven(of: others.filter { $0.revision > best?.revision ?? 0 })
     if let plan = (later ?? best)?.plan { return plan }
     // Only some other file speaks against such a state.
-    for proposal in (proposals + others).ordered(by: { $0.revision > $1.revision }) {
-      guard let plan = try checked(proposal.plan), let proof = plan.proof else { continue }
-      if [.base, .link, .run, .result].allSatisfy({ proof.outcome(of: $0) == .holds }) {
-        return plan
-      }
+    let disputed = try (proposals + others).ordered { $0.revision > $1.revision }.compactMap {
+      proposal in
+      try checked(proposal.plan).map { (revision: proposal.revision, plan: $0) }
+    }.filter { found in
+      [.base, .link, .run, .result].allSatisfy { found.plan.proof?.outcome(of: $0) == .holds }
+    }
+    if let first = disputed.first {
+      let ranking = PlanRanking(related: related)
+      return disputed.dropFirst().prefix { $0.revision == first.revision }.map(\.plan)
+        .reduce(first.plan) { ranking.prefers($1, to: $0) ? $1 : $0 }
     }
     let likely = try inferred.flatMap { revision in
       try checked { try states.provenPlan(at: revision) }

@@ -45,11 +45,11 @@ struct DatabaseChoice {
   /// Returns the byte ranges of free pages with indexes or revisions that a WAL does not reach.
   ///
   /// etcd gives these to other writes. Left in the file, they would look like a new loss.
-  func lostPages(under log: ContinuedLog) -> [Range<Int>] {
+  func lostPages(after lastIndex: UInt64) -> [Range<Int>] {
     guard let facts else { return [] }
-    let entryCount = log.lastIndex - log.start.index
+    let entryCount = lastIndex - min(index, lastIndex)
     let rows = facts.newerOrphans.filter { UInt64(clamping: $0.last - revision) > entryCount }
-    let roots = facts.freeRoots.filter { $0.index > log.lastIndex && $0.page > 0 }
+    let roots = facts.freeRoots.filter { $0.index > lastIndex && $0.page > 0 }
     return (rows.map(\.page) + roots.map(\.page)).map {
       Int($0) * facts.pageByteCount..<Int($0 + 1) * facts.pageByteCount
     }

@@ -102,7 +102,9 @@ struct PlanProver {
       throw reason
     }
     let proof = try plan.take(claim, in: input.pool)
-    if proof.outcome(of: .end) == .holds { plan.wipedRanges = [] }
+    // Without a link, the next `verify` has nothing that explains the marks in a copied database.
+    let isLinked = plan.changes.substitutes.isEmpty || proof.outcome(of: .link) == .holds
+    if proof.outcome(of: .end) == .holds, isLinked { plan.wipedRanges = [] }
     if !plan.wipedRanges.isEmpty { steps.append(.zeroFreePages(count: plan.wipedRanges.count)) }
     plan.verdict = .repair(steps, promise)
     guard proof.outcome(of: .run) != .undecided else { throw RepairRefusal.noDatabase(nil) }

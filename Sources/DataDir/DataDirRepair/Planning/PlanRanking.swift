@@ -21,7 +21,8 @@ struct PlanRanking {
   /// If two lose as much for certain, a database of this history is better than one that may be, and
   /// that better than one with gaps. Then it counts how many sources have other values.
   private func weight(of plan: RepairPlan) -> (Double, Int, Int, Double) {
-    let foreign = related.foreignPaths.flatMap {
+    let untold = related.relatives.filter { $0.use == .unproven }.map(\.source.path)
+    let foreign = (related.foreignPaths + untold).flatMap {
       [DataLoss.Subject.rows(of: $0), .unusedSource($0)]
     }
     let sizes = DataLoss.sizes(of: plan.losses.filter { !foreign.contains($0.subject) })

@@ -97,7 +97,12 @@ struct Proposals {
       return nil
     }
     let edits = scope == .log ? [] : memberEdits(result)
-    return plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
+    let promise = RepairPromise(result)
+    var plan = plan(all.isEmpty ? copy : all, promise, changes, edits: edits)
+    if !database.substitutes.isEmpty {
+      plan.wipedRanges = DatabaseChoice(result)?.lostPages(after: promise.lastIndex) ?? []
+    }
+    return plan
   }
 
   /// Returns the change that gives a database the members of its log; empty if it has them.
@@ -148,7 +153,7 @@ struct Proposals {
         try input.choice?.newLog?(database, isLinked)
         ?? LogContinuation(input, change).continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
-      plan.wipedRanges = database.lostPages(under: log)
+      plan.wipedRanges = database.lostPages(after: log.lastIndex)
       let isOwn =
         (database.steps.isEmpty || database.isJoined && input.isOwnDatabaseUsable)
         && scope == .everything

@@ -38,7 +38,7 @@ struct BaseClause {
       found.isEmpty && hasLastRow || !database.spans.isEmpty ? copies : Array(copies.dropFirst())
     )
     found += overflowingRows(of: database, copies)
-    return found.isEmpty ? [] : found + pendingWrites(after: found)
+    return found.isEmpty ? [] : found + appliedWrites(after: found) + pendingWrites(after: found)
   }
 
   /// A source is of this history as far as it has a row of the base, or all along with an entry.
@@ -311,6 +311,21 @@ struct BaseClause {
       let names = Settings(base.buckets).names(in: bucket).subtracting(settings.names(in: bucket))
       return Objection(.mayBeLost, bucket, names: bucket == .members ? [] : Array(names))
     }
+  }
+
+  /// Rows that are in doubt cannot show that an applied write was refused, or overwritten later.
+  private func appliedWrites(after found: [Objection]) -> [Objection] {
+    guard found.contains(where: { if case .keptRows = $0.subject { true } else { false } }) else {
+      return []
+    }
+    let keys = unkeptKeys.filter { pool.served[$0] == nil }.subtracting(found.flatMap(\.keys))
+    let puts = pool.run.writes[0...start.index].filter {
+      $0.kind == .put && keys.contains($0.content.key)
+    }
+    guard let first = puts.first, let last = puts.last else { return [] }
+    return [
+      Objection(.mayBeLost, .entries(first.index...last.index), keys: Set(puts.map(\.content.key)))
+    ]
   }
 
   /// On a base that may be wrong, the entries may come out otherwise than clients were told.

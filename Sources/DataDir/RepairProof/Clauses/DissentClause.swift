@@ -156,7 +156,9 @@ struct DissentClause {
     }
     guard let term = terms.min() else { return [] }
     let idle = Set(keys.isEmpty ? [] : pool.overlap.idlers.map(\.index))
+    // No key has revision 1, so a comparison with it fails on any database.
     let failed = pool.run.writes.filter { write in
+      guard write.expectedRevision != 1 else { return false }
       let hasFailed =
         history.isWithoutEffect(write.index) && (write.condition != .always || write.index > index)
       return (hasFailed || idle.contains(write.index) && keys.contains(write.content.key))
@@ -205,9 +207,10 @@ struct DissentClause {
     let keys = isBase(database) ? [] : otherKeys(in: database)
     let isRestored =
       source.isOwn && database.contradiction == .databaseRestored && !isBase(database)
-    guard !dissenting.isEmpty || !keys.isEmpty || isRestored else {
-      return isBase(database) ? [] : settings(of: database, source, isSameHistory: true)
+    var others: [Objection] {
+      isBase(database) ? [] : settings(of: database, source, isSameHistory: true)
     }
+    guard !dissenting.isEmpty || !keys.isEmpty || isRestored else { return others }
     let isDispute = dissenting.allSatisfy { row in
       history.rows.at(row.sum.main).contains(where: row.resembles)
     }
@@ -221,7 +224,7 @@ struct DissentClause {
           keys: keys.union(live.map(\.content.key)),
           of: source.path
         )
-      ]
+      ] + others
     }
     // Revisions mean nothing in another history, so this compares what clients read.
     let theirs = LiveKeys(database.rows) { $0.isReached || !database.isReadable }

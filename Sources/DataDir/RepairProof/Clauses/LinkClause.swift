@@ -20,7 +20,7 @@ struct LinkClause {
     }
     let path = base.isOwn ? database.path : base.path
     guard isOfMember, continuesBase(base, database) else { return doubts(about: path) }
-    guard baseHolds else { return nil }
+    guard baseHolds else { return mayBeFromBeforeRestore(database) ? doubts(about: path) : nil }
     // Two backups with the same rows may differ in the other buckets.
     if case .restored(_, let isVouchedFor) = pool.claim.base {
       let unconfirmed = isVouchedFor ? [] : pool.own.database?.damagedBuckets ?? []
@@ -31,6 +31,14 @@ struct LinkClause {
     guard let first = missing.last?.index else { return [] }
     let keys = pool.served.lacking(pool.run.writes)
     return [Objection(.lost, .entries(first...start.index), keys: keys)] + doubts(about: path)
+  }
+
+  /// Whether a restore began the WAL, and no page has a row of the puts that are said to be applied.
+  private func mayBeFromBeforeRestore(_ database: DatabaseFacts) -> Bool {
+    pool.own.log?.restoreIndex != nil
+      && pool.run.writes[0...start.index].contains { $0.kind == .put }
+      && database.rows.contains(where: \.isPut)
+      && !database.rows.contains { pool.puts.contains($0.content) }
   }
 
   /// Whether the base lacks the writes before its index, and has one after it: its root page is old.

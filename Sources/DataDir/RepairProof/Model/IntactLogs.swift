@@ -14,6 +14,8 @@ struct IntactLogs {
   private let pool: Pool
   /// The directory of each member that goes furthest; the repaired one stands for its member.
   private let members: [SourceFacts]
+  /// If the run has no request to tell them by, the other directories whose WAL has its end.
+  private let untold: [SourceFacts]
 
   init(_ pool: Pool) {
     self.pool = pool
@@ -25,6 +27,11 @@ struct IntactLogs {
     let furthest = others.ordered { $0.log?.lastIndex ?? 0 > $1.log?.lastIndex ?? 0 }
     members = furthest.reduce(into: [own]) { found, next in
       if !found.contains(where: { $0.memberID == next.memberID }) { found.append(next) }
+    }
+    let hasRequest = pool.run.entries.contains(where: \.isUnique)
+    untold = pool.sources.filter { [members] source in
+      !hasRequest && source.isDirectory && source.log?.hasEnd == true
+        && !members.contains { $0.memberID == source.memberID }
     }
     let newest = members.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
     configurations = newest.first?.configurations ?? []
@@ -72,7 +79,7 @@ struct IntactLogs {
   func showsOwnIsOld(_ source: SourceFacts) -> Bool {
     let voters = (source.configurations.first ?? configurations.first ?? []).voterIDs
     return source.commit > pool.own.log?.lastIndex ?? 0 && counts(source)
-      && missingCount(at: source.commit, among: voters, ownMayHaveIt: false) > 0
+      && missingCount(of: sources + untold, at: source.commit, among: voters) > 0
   }
 
   /// Whether the commit index of a source can be set beside the WALs.
@@ -87,16 +94,21 @@ struct IntactLogs {
     return !configurations.isEmpty
       && configurations.map(\.voterIDs).allSatisfy { voters in
         let count = sources.count { ($0.isOwn ? withOwn : true) && voters.contains($0.memberID) }
-        let oldCount = missingCount(at: commit, among: voters, ownMayHaveIt: !withOwn)
+        let oldCount = missingCount(
+          of: sources.filter { withOwn || !$0.isOwn },
+          at: commit,
+          among: voters
+        )
         return count > 0 && count - oldCount >= voters.count - voters.count / 2
       }
   }
 
   /// Returns how many WALs may be old copies, because too few voters can have a committed entry.
-  private func missingCount(at index: UInt64, among voters: [UInt64?], ownMayHaveIt: Bool) -> Int {
-    let lacking = sources.filter { source in
-      !(source.isOwn && ownMayHaveIt) && source.log?.lastIndex ?? .max < index
-        && voters.contains(source.memberID)
+  private func missingCount(of sources: [SourceFacts], at index: UInt64, among voters: [UInt64?])
+    -> Int
+  {
+    let lacking = sources.filter {
+      $0.log?.lastIndex ?? .max < index && voters.contains($0.memberID)
     }
     // Nothing tells which of the other members are the old ones.
     let deficit = min(voters.count / 2 + 1 - (voters.count - lacking.count), lacking.count)
