@@ -74,6 +74,7 @@ package enum LawCatalog {
       "audit": RepairLaws.tamperedResult(traffic),
       "terms": RepairLaws.overwrittenRun(traffic),
       "twin": RepairLaws.foreignBase(traffic),
+      "replaced": RepairLaws.replacedMember(traffic),
       "single": RepairLaws.singleDamage(traffic),
       "long": RepairLaws.longLife(traffic),
       "defragmented": RepairLaws.defragmented(traffic),

@@ -126,6 +126,32 @@ struct WholePlanTests {
     #expect(try follow(report, heading, cluster) == Array(repeating: ["shared", key], count: 3))
   }
 
+  @Test func `a deletion on one side of a split is a loss of the option that keeps the other`()
+    throws
+  {
+    let cluster = PeerCluster(.v3_5, in: scratch.path)
+    try cluster.start(0, 1, 2, options: Self.quick)
+    try cluster.putAndBackUp("shared")
+    try cluster.putAndBackUp("deleted")
+    cluster.kill(0)
+    try cluster.run(
+      "until etcdctl --endpoints \(cluster.members[1].clientURL) put together v; do :; done"
+    )
+    try cluster.commitAndKill(1, 2)
+    try cluster.start(0, options: Self.quick + ["--force-new-cluster"])
+    try cluster.waitForLeader(0)
+    try cluster.control(0, "del", "deleted")
+    try cluster.commitAndKill(0)
+    let report = try shell("assay verify m1 m2 m3", cluster).output
+    #expect(
+      report.contains(#/it has deleted 1 key that the others still have:\s+deleted\n/#),
+      "\(report)"
+    )
+    #expect(report.contains("LOSES the deletions that m1 has made (1 key)"), "\(report)")
+    let served = try follow(report, "history of m2 and m3;", cluster)
+    #expect(served == Array(repeating: ["shared", "deleted", "together"], count: 3))
+  }
+
   @Test func `the last check fails if the members do not have the same keys`() throws {
     let cluster = PeerCluster(.v3_5, in: scratch.path)
     try cluster.start(0, 1, 2, options: Self.quick)

@@ -85,6 +85,41 @@ extension RepairLaws {
     }
   }
 
+  /// Returns the law for `member replace` of a member that has gone on beside a forced start.
+  package static func replacedMember(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
+    traffic.law("no member is discarded in silence that alone has a key", cases: cases) { choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        past: .forced,
+        endsWithBackup: true
+      )
+      let disk = InMemoryFileSystem(cluster.files)
+      let readers = try ["stale", "last.db"].compactMap { path in
+        let report = try Verifier(disk, runner: SerialRunner()).verify(path)
+        return try SourceReader(report, on: disk, progress: SilentProgress())
+      }
+      let others = ReplacementProof.Others(
+        readers[1],
+        appliedIndex: readers[1].consistentIndex ?? 0,
+        term: .max,
+        mayBeForced: true
+      )
+      let losses = try ReplacementProof(of: readers[0], by: others).losses
+      let ownKeys = (cluster.ledgers["stale"]?.state ?? [:]).filter { item, value in
+        item.bucket == .key
+          && !cluster.ledger.writes.contains { $0.state[item]?.bytes == value.bytes }
+      }
+      choices.tally("a key that only it has", if: !ownKeys.isEmpty)
+      choices.tally("nothing is said to be lost", if: losses.isEmpty)
+      try choices.hold(
+        ownKeys.isEmpty || !losses.isEmpty,
+        "\(ownKeys.count) keys are lost in silence"
+      )
+    }
+  }
+
   /// Claims that a path, as it is, is a whole member that goes on alone.
   private static func claim(on path: String, beside others: [String], _ disk: InMemoryFileSystem)
     throws -> (Claim, [SourceFacts])

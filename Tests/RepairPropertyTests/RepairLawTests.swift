@@ -45,6 +45,10 @@ struct `repair under damage` {
     try RepairLaws.overwrittenRun().sample()
   }
 
+  @Test func `no member is discarded in silence that alone has a key`() throws {
+    try RepairLaws.replacedMember().sample()
+  }
+
   @Test func `the proof links no WAL to the database of a twin`() throws {
     try RepairLaws.foreignBase().sample()
   }

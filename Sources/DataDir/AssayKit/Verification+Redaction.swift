@@ -27,6 +27,7 @@ extension Redaction {
     copy.findings = report.findings.map(finding)
     for position in report.histories.indices {
       copy.histories[position].ownKeys = report.histories[position].ownKeys?.map(key)
+      copy.histories[position].deletedKeys = report.histories[position].deletedKeys.map(key)
     }
     for position in report.members.indices {
       copy.members[position].ownKeys = report.members[position].ownKeys.map(key)

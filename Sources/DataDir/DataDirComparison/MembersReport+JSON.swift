@@ -98,12 +98,13 @@ extension MembersReport.History {
     writer.strings("buckets", ownBuckets.map(\.rawValue))
     writer.field("lackedKeyCount", lackedKeyCount)
     if let ownKeys { writer.keys(ownKeys) }
+    if !deletedKeys.isEmpty { writer.keys(deletedKeys, as: "deletedKeys") }
   }
 }
 
 extension JSONWriter {
-  fileprivate mutating func keys(_ keys: [[UInt8]]) {
-    objects("keys", keys) { writer, key in
+  fileprivate mutating func keys(_ keys: [[UInt8]], as name: String = "keys") {
+    objects(name, keys) { writer, key in
       writer.field("key", Base64.encode(key))
       writer.field("text", printable(key, limit: .max))
     }

@@ -106,7 +106,8 @@ extension MembersReport.History {
   package var text: String {
     let keys = ownKeys.map { keys in
       keys.isEmpty
-        ? "no key of its own" : "\(countedGrouped(keys.count, "key")) only here, or otherwise here:"
+        ? "no key of its own"
+        : "\(countedGrouped(keys.count, "key")) only here, or with another value here:"
     }
     let nouns: [EtcdBucket: String] = [
       .lease: "leases", .alarm: "alarms", .auth: "the auth setting", .authUsers: "users",
@@ -119,8 +120,13 @@ extension MembersReport.History {
       + "; \(keys ?? "its keys cannot be compared, because a database is missing or damaged")"
   }
 
-  /// The first of these keys, and the number of the others.
-  package var keyLines: [String] { Self.lines(of: ownKeys ?? []) }
+  /// The first of these keys and the number of the others; then the same for its deleted keys.
+  package var keyLines: [String] {
+    let heading =
+      "it has deleted \(countedGrouped(deletedKeys.count, "key")) that the others still have:"
+    return Self.lines(of: ownKeys ?? [])
+      + (deletedKeys.isEmpty ? [] : [heading] + Self.lines(of: deletedKeys))
+  }
 
   fileprivate static func lines(of keys: [[UInt8]]) -> [String] {
     let names = keys.prefix(listedCountMax).map { printable($0, limit: 120) }

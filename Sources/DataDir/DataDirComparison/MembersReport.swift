@@ -53,6 +53,8 @@ package struct MembersReport: Sendable {
     package var ownKeys: [[UInt8]]?
     /// The buckets of leases, auth and alarms in which it has changes that no other history has.
     package var ownBuckets: [EtcdBucket]
+    /// The keys that it has deleted since the fork, and that another history still has.
+    package var deletedKeys: [[UInt8]] = []
     /// Number of keys of the other histories that it lacks or has otherwise; nil if not known.
     package var lackedKeyCount: Int?
   }

@@ -4,9 +4,16 @@ internal import DataDirReading
 internal import SchemaFormat
 
 /// Which source lies on which branch of which history, and where the branches fork.
+///
+/// It takes the ``SourceRelation`` of every two sources, and hands on a tree for people to read:
+///
+///     * origin.db           a source that conflicts with none lies on the trunk
+///     fork after revision 14
+///     ├─ * m1               those that conflict are grouped into sides, and each side is a branch
+///     └─ * abandoned.db
 package struct HistoryTree: Sendable {
   /// A source on a branch.
-  package struct Stop: Sendable {
+  package struct Source: Sendable {
     /// Its path, as it was given.
     package let path: String
     /// The revision of its database; nil if it has none.
@@ -24,7 +31,7 @@ package struct HistoryTree: Sendable {
   /// Sources that all agree, and the ways on which others have gone on from them.
   package struct Branch: Sendable {
     /// The sources, the oldest first.
-    package fileprivate(set) var stops: [Stop] = []
+    package fileprivate(set) var sources: [Source] = []
     /// The last revision that the later branches are known to share; nil if no row shows one.
     package fileprivate(set) var forkRevision: Int64?
     /// The later branches; none, or at least two.
@@ -33,7 +40,7 @@ package struct HistoryTree: Sendable {
 
   /// The unrelated histories: they share no log entry and no database row.
   package private(set) var roots: [Branch] = []
-  private var stops: [Stop] = []
+  private var sources: [Source] = []
   /// For each source, its relation to each earlier one.
   private var relations: [[SourceRelation]] = []
   /// The backups from which the first source is proven to be restored.
@@ -43,33 +50,47 @@ package struct HistoryTree: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and entries, for each pair of sources
-  package init?(_ sources: [SourceReader]) throws {
-    guard sources.count > 1 else { return nil }
-    let related = try RelatedSources(sources[0], Array(sources.dropFirst()))
-    for (position, source) in sources.enumerated() {
+  package init?(_ readers: [SourceReader]) throws {
+    guard readers.count > 1 else { return nil }
+    let related = try RelatedSources(readers[0], Array(readers.dropFirst()))
+    for (position, source) in readers.enumerated() {
       let relative = position == 0 ? nil : related.relatives[position - 1]
-      let later = try sources[..<position].dropFirst().map { try SourceRelation($0, source) }
+      let later = try readers[..<position].dropFirst().map { try SourceRelation($0, source) }
       let first =
-        relative?.rivalPath == nil ? relative?.relation : try SourceRelation(sources[0], source)
+        relative?.rivalPath == nil ? relative?.relation : try SourceRelation(readers[0], source)
       if relative?.use == .origin(isProven: true) { origins.insert(position) }
       relations.append([first].compactMap { $0 } + later)
-      stops.append(
-        Stop(
+      sources.append(
+        Source(
           path: source.path,
           revision: source.report?.parts?.backend == nil ? nil : try source.revision(),
           lastIndex: try source.log().runs.last?.upperBound,
           isSplit: source.damage.hasOtherHistory,
           isBlank: try source.isBlank() && source.log().runs.allSatisfy { $0.lowerBound == 1 },
-          help: try relative.map { try $0.help(for: sources[0]) }
+          help: try relative.map { try $0.help(for: readers[0]) }
         )
       )
     }
-    roots = groups(of: Array(sources.indices)) { [.same, .forked].contains($0.kind) }.map(branch)
+    roots = groups(of: Array(readers.indices)) { [.same, .forked].contains($0.kind) }.map(branch)
+  }
+
+  /// The roots without those of which nothing can be read.
+  package var histories: [Branch] { roots.filter { !$0.isEmpty } }
+
+  /// Returns the last of some sources on each branch, the highest revision first.
+  package func ends(among paths: [String]) -> [Source] {
+    histories.flatMap { $0.ends(among: paths) }.ordered { $0.revision ?? 0 > $1.revision ?? 0 }
+  }
+
+  /// Names the sources of which nothing can be read; nil if there are none.
+  package var emptyText: String? {
+    let paths = roots.filter(\.isEmpty).flatMap(\.sources).map { shown($0.path) }
+    return paths.isEmpty ? nil : "no data to compare in \(listed(paths))"
   }
 
   /// Returns whether the sources at two paths have forked, or are unrelated.
   package func conflict(_ one: String, _ other: String) -> Bool {
-    let positions = stops.indices.filter { [one, other].contains(stops[$0].path) }
+    let positions = sources.indices.filter { [one, other].contains(sources[$0].path) }
     return positions.count == 2 && relation(positions[0], positions[1]).isConflict
   }
 
@@ -98,49 +119,53 @@ package struct HistoryTree: Sendable {
     }
     var branch = Branch()
     branch.forkRevision = positions.flatMap(conflicts).compactMap(\.sharedRevision).min()
-    var ways = ways(
+    var sides = sides(
       of: positions.filter { !conflicts($0).isEmpty },
       after: branch.forkRevision ?? 0
     )
     for position in positions where conflicts(position).isEmpty {
-      let own = ways.indices.filter { ways[$0].contains { relation($0, position).sharesLog } }
-      if ways.count == 2, own.count == 1, origins.contains(position), ways[1 - own[0]].contains(0) {
-        // One branch has gone on from this backup, and the other was restored from it.
-        branch.stops.append(stops[position])
-        branch.forkRevision = [branch.forkRevision, stops[position].revision].compactMap { $0 }
+      let sharing = sides.indices.filter { sides[$0].contains { relation($0, position).sharesLog } }
+      // The first source was restored from it, and lies on the side that does not share its log.
+      let isForkPoint =
+        sides.count == 2 && sharing.count == 1 && origins.contains(position)
+        && sides[1 - sharing[0]].contains(0)
+      if isForkPoint {
+
+        branch.sources.append(sources[position])
+        branch.forkRevision = [branch.forkRevision, sources[position].revision].compactMap { $0 }
           .max()
-      } else if own.count == 1, stops[position].revision ?? .max > branch.forkRevision ?? 0 {
-        ways[own[0]].append(position)
+      } else if sharing.count == 1, sources[position].revision ?? .max > branch.forkRevision ?? 0 {
+        sides[sharing[0]].append(position)
       } else {
-        branch.stops.append(stops[position])
+        branch.sources.append(sources[position])
       }
     }
-    branch.stops = branch.stops.ordered {
+    branch.sources = branch.sources.ordered {
       ($0.revision ?? .max, $0.lastIndex ?? 0) < ($1.revision ?? .max, $1.lastIndex ?? 0)
     }
-    branch.branches = ways.map { self.branch($0.sorted()) }
+    branch.branches = sides.map { self.branch($0.sorted()) }
     return branch
   }
 
   /// Groups the sources that went on together after a fork; one WAL is the strongest sign of that.
-  private func ways(of positions: [Int], after fork: Int64) -> [[Int]] {
-    var ways = positions.map { [$0] }
+  private func sides(of positions: [Int], after fork: Int64) -> [[Int]] {
+    var sides = positions.map { [$0] }
     let links: [(SourceRelation) -> Bool] = [
       \.sharesLog, { $0.kind == .same || $0.kind == .forked },
     ]
     for isLinked in links {
-      for later in ways.indices.reversed() {
-        let earlier = ways[..<later].firstIndex { way in
-          let all = way.flatMap { one in ways[later].map { relation(one, $0) } }
+      for later in sides.indices.reversed() {
+        let earlier = sides[..<later].firstIndex { side in
+          let all = side.flatMap { one in sides[later].map { relation(one, $0) } }
           return all.contains(where: isLinked)
             && !all.contains { $0.isConflict && $0.sharedRevision ?? 0 <= fork }
         }
         guard let earlier else { continue }
-        let joined = ways.remove(at: later)
-        ways[earlier] += joined
+        let joined = sides.remove(at: later)
+        sides[earlier] += joined
       }
     }
-    return ways
+    return sides
   }
 }
 
@@ -180,22 +205,8 @@ extension HistoryTree {
       ? "one history of keys, in which a restore has begun a new WAL" : "one history"
   }
 
-  /// The roots without those of which nothing can be read.
-  package var histories: [Branch] { roots.filter { !$0.isEmpty } }
-
-  /// Returns the last of some sources on each branch, the highest revision first.
-  package func ends(among paths: [String]) -> [Stop] {
-    histories.flatMap { $0.ends(among: paths) }.ordered { $0.revision ?? 0 > $1.revision ?? 0 }
-  }
-
-  /// Names the sources of which nothing can be read; nil if there are none.
-  package var emptyText: String? {
-    let paths = roots.filter(\.isEmpty).flatMap(\.stops).map { shown($0.path) }
-    return paths.isEmpty ? nil : "no data to compare in \(listed(paths))"
-  }
-
   private func lines(of branch: Branch, first: String, then margin: String) -> [String] {
-    var lines = branch.stops.map { "* " + $0.text }
+    var lines = branch.sources.map { "* " + $0.text }
     if !branch.branches.isEmpty { lines.append(branch.forkText) }
     for (position, later) in branch.branches.enumerated() {
       let isLast = position == branch.branches.count - 1
@@ -210,10 +221,10 @@ extension HistoryTree {
   package func write(to writer: inout JSONWriter) {
     writer.beginObject()
     writer.objects("roots", roots) { writer, root in root.writeFields(to: &writer) }
-    let pairs = stops.indices.flatMap { later in (0..<later).map { ($0, later) } }
+    let pairs = sources.indices.flatMap { later in (0..<later).map { ($0, later) } }
     writer.objects("pairs", pairs) { writer, pair in
       let relation = relation(pair.0, pair.1)
-      writer.strings("paths", [stops[pair.0].path, stops[pair.1].path])
+      writer.strings("paths", [sources[pair.0].path, sources[pair.1].path])
       writer.field("relation", relation.kind.rawValue)
       writer.field("sharedRevision", relation.sharedRevision)
       writer.field("sharesLog", relation.sharesLog)
@@ -223,7 +234,7 @@ extension HistoryTree {
   }
 }
 
-extension HistoryTree.Stop {
+extension HistoryTree.Source {
   /// How far the source reaches.
   package var reach: String {
     let parts = [revision.map { "revision \($0)" }, lastIndex.map { "entry \($0)" }].compactMap {
@@ -239,12 +250,12 @@ extension HistoryTree.Stop {
 extension HistoryTree.Branch {
   fileprivate var isEmpty: Bool {
     branches.isEmpty
-      && stops.allSatisfy { $0.revision ?? 1 <= 1 && ($0.lastIndex == nil || $0.isBlank) }
+      && sources.allSatisfy { $0.revision ?? 1 <= 1 && ($0.lastIndex == nil || $0.isBlank) }
   }
 
-  fileprivate func ends(among paths: [String]) -> [HistoryTree.Stop] {
+  fileprivate func ends(among paths: [String]) -> [HistoryTree.Source] {
     let later = branches.flatMap { $0.ends(among: paths) }
-    return later.isEmpty ? Array(stops.filter { paths.contains($0.path) }.suffix(1)) : later
+    return later.isEmpty ? Array(sources.filter { paths.contains($0.path) }.suffix(1)) : later
   }
 
   /// Where the later branches part.
@@ -253,11 +264,11 @@ extension HistoryTree.Branch {
   }
 
   fileprivate func writeFields(to writer: inout JSONWriter) {
-    writer.objects("sources", stops) { writer, stop in
-      writer.field("path", stop.path)
-      writer.field("revision", stop.revision)
-      writer.field("lastIndex", stop.lastIndex)
-      writer.field("help", stop.help)
+    writer.objects("sources", sources) { writer, source in
+      writer.field("path", source.path)
+      writer.field("revision", source.revision)
+      writer.field("lastIndex", source.lastIndex)
+      writer.field("help", source.help)
     }
     writer.field("forkRevision", forkRevision)
     writer.objects("branches", branches) { writer, branch in branch.writeFields(to: &writer) }

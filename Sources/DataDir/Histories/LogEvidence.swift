@@ -143,11 +143,11 @@ package enum LogEvidence {
     let rows = try database.rows().rows.filter(\.isReached)
     let made = LoggedRows(rows, log, applied: applied, compacted: database.compactRevision)
     let isContinued = try log.runs.last?.contains(applied &+ 1) == true && database.isSound()
-    let lastLogged = try made.isEvidence || !database.isSound() ? made.lastPosition : nil
+    let lastLogged = try made.isEvidence || !database.isSound() ? made.lastLoggedRow : nil
     outcome.revision =
       lastLogged.map { rows[$0].sum.main }
       ?? lastExpected(of: rows, log.writes.dropFirst(writes.count), follow: isContinued)
-    outcome.hasWeakMatch = outcome.revision == nil && made.lastPosition != nil
+    outcome.hasWeakMatch = outcome.revision == nil && made.lastLoggedRow != nil
     if outcome.revision != nil { outcome.shared = .loggedRows }
     if let term = database.term {
       outcome.conflict = log.firstCommitted(against: term, at: applied).map(Evidence.otherEntry)
@@ -158,9 +158,9 @@ package enum LogEvidence {
     let run = log.runs.first { $0.contains(applied) && !isOverwritten }
     let putCount = Set(writes.lazy.filter { $0.kind == .put }.map(\.content)).count
     var isWrong =
-      made.lastPosition == nil && putCount >= 8 && (run != nil || database.compactRevision == 0)
+      made.lastLoggedRow == nil && putCount >= 8 && (run != nil || database.compactRevision == 0)
     // The rows after one that the log has made must be of the log, too.
-    if let run, let last = made.lastPosition,
+    if let run, let last = made.lastLoggedRow,
       writes.contains(where: { run.contains($0.index) && $0.content == rows[last].content })
     {
       // The last row of another branch may repeat a value.

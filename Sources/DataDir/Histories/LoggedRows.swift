@@ -14,7 +14,7 @@ internal import SchemaFormat
 ///     old backup      … a=1     x=0                  one row, and two puts are missing
 struct LoggedRows {
   /// Position of the last row that has the content of a put; nil if there is none.
-  let lastPosition: Int?
+  let lastLoggedRow: Int?
   /// Whether a later row has a content that no entry writes.
   private(set) var hasUnloggedTail = false
   /// Number of rows without a matching entry, after the last run of rows that match the WAL.
@@ -26,6 +26,11 @@ struct LoggedRows {
   /// Whether the WAL may have created the key of a matching row, or writes different values to it.
   private var hasChange = false
 
+  /// Whether a row has the content of a put that expects an older revision than the row has.
+  ///
+  /// That put made the row: a client that only repeats its value has read it, and expects no older one.
+  private var hasOwnComparison = false
+
   /// This number of rows in order is no coincidence, however many puts were refused.
   private static let convincingCount = 4
 
@@ -34,7 +39,7 @@ struct LoggedRows {
     orderedCount > missingCount && (hasChange || missingCount == 0) || isConvincing
   }
   /// Whether they show that even if writes are missing.
-  var isConvincing: Bool { hasChange && orderedCount >= Self.convincingCount }
+  var isConvincing: Bool { hasOwnComparison || hasChange && orderedCount >= Self.convincingCount }
 
   /// Compares the rows of a tree with the writes up to its consistent index.
   ///
@@ -45,26 +50,27 @@ struct LoggedRows {
     let stored = writes.indices.filter {
       writes[$0].kind == .put && contents.contains(writes[$0].content)
     }
-    let positions = Dictionary(grouping: stored) { writes[$0].content }
-    lastPosition = rows.lastIndex { positions[$0.content] != nil }
+    // For each content of a row, the positions of the puts that write it.
+    let writesOf = Dictionary(grouping: stored) { writes[$0].content }
+    lastLoggedRow = rows.lastIndex { writesOf[$0.content] != nil }
     // A put that keeps the value or the lease does not show the content of its row.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     let comparable = rows.reversed().lazy.filter {
-      !$0.isTombstone && (positions[$0.content] != nil || !updated.contains($0.content.key))
+      !$0.isTombstone && (writesOf[$0.content] != nil || !updated.contains($0.content.key))
     }
     hasUnloggedTail =
-      lastPosition != nil && comparable.first.flatMap { positions[$0.content] } == nil
-    countOrdered(comparable, positions, writes)
+      lastLoggedRow != nil && comparable.first.flatMap { writesOf[$0.content] } == nil
+    matchInOrder(comparable, writesOf, writes)
     if !isConvincing || log.runs.count != 1 { unloggedCount = 0 }
     let missing =
       if let run = log.runs.first(where: { $0.contains(applied) }) {
         Self.missingLastPuts(of: writes.drop { $0.index < run.lowerBound }, in: rows)
       } else {
         Self.missingPuts(
-          of: writes.filter { positions[$0.content] == nil },
+          of: writes.filter { writesOf[$0.content] == nil },
           in: rows,
           replacedIn: min(
-            rows.first { positions[$0.content] != nil }?.sum.main ?? 0,
+            rows.first { writesOf[$0.content] != nil }?.sum.main ?? 0,
             compacted
           )..<compacted
         )
@@ -73,30 +79,31 @@ struct LoggedRows {
   }
 
   /// Matches the rows, the newest first, with ever earlier writes.
-  private mutating func countOrdered(
+  private mutating func matchInOrder(
     _ rows: some Sequence<HashedRow>,
-    _ positions: [WrittenContent: [Int]],
+    _ writesOf: [WrittenContent: [Int]],
     _ writes: ArraySlice<HashedWrite>
   ) {
-    var (adjacent, end) = (Set<WrittenContent>(), Int.max)
-    let keys = Dictionary(
-      writes.lazy.map { ($0.content.key, (count: 1, only: Optional($0.content))) }
-    ) {
-      ($0.count + 1, $0.only == $1.only ? $0.only : nil)
+    let writesOfKey = Dictionary(grouping: writes.lazy.map(\.content), by: \.key).mapValues {
+      (count: $0.count, areAllSame: Set($0).count == 1)
     }
+    // The contents of the rows that match so far, and the write of the oldest of them.
+    var (matched, earliestWrite) = (Set<WrittenContent>(), Int.max)
     for row in rows where !isConvincing {
-      let all = positions[row.content] ?? []
-      if all.isEmpty { unloggedCount += 1 }
-      if all.first ?? .max >= end { (adjacent, end) = ([], .max) }
-      guard let position = all[..<all.partitioningIndex { $0 >= end }].last else { continue }
-      adjacent.insert(row.content)
-      (orderedCount, end) = (max(orderedCount, adjacent.count), position)
-      if let key = keys[row.content.key], key.only == nil || row.numbers.version == key.count {
+      let candidates = writesOf[row.content] ?? []
+      if candidates.isEmpty { unloggedCount += 1 }
+      // Without an earlier write for this row, the sequence ends, and a new one may begin with it.
+      if candidates.first ?? .max >= earliestWrite { (matched, earliestWrite) = ([], .max) }
+      let earlier = candidates[..<candidates.partitioningIndex { $0 >= earliestWrite }]
+      guard let write = earlier.last else { continue }
+      matched.insert(row.content)
+      (orderedCount, earliestWrite) = (max(orderedCount, matched.count), write)
+      if let key = writesOfKey[row.content.key], !key.areAllSame || row.numbers.version == key.count
+      {
         hasChange = true
       }
-      // A client that repeats the value of this row has read it, and expects no older revision.
-      if let expected = writes[position].expectedRevision, expected > 0, expected < row.sum.main {
-        (orderedCount, hasChange) = (Self.convincingCount, true)
+      if let expected = writes[write].expectedRevision, expected > 0, expected < row.sum.main {
+        hasOwnComparison = true
       }
     }
   }

@@ -5,11 +5,12 @@ internal import Findings
 ///
 /// It takes a ``Claim`` and the facts of every source, and checks seven clauses. A clause holds
 /// only on evidence: what is damaged, unread or not understood leaves it undecided. No clause has a
-/// threshold or counts votes.
+/// threshold, and no copy of a row outvotes another.
 ///
 /// It assumes three things. Unless something contradicts it, a well-formed page is the last one that
 /// was written there and belongs with the WAL beside it, and etcd has rightly applied the entries
-/// that are gone. A write that left no trace cannot be named. The replay is faithful.
+/// that are gone. A write that left no trace cannot be named. The replay is faithful, and rows or
+/// entries with the same hashes are the same.
 package struct Proof: Sendable {
   /// What is checked; each has a file in `Clauses`.
   package enum Clause: String, CaseIterable, Sendable {
@@ -56,7 +57,7 @@ package struct Proof: Sendable {
   private let rows: [HashedRow]
   /// A clause that is missing here was not checked.
   private var checked: [Clause: [Objection]] = [:]
-  private let expected: ResultClause
+  private let resultClause: ResultClause
 
   /// Checks a claim.
   ///
@@ -70,15 +71,16 @@ package struct Proof: Sendable {
     let logs = IntactLogs(pool)
     (rows, lastRevision) = (pool.history.rows, pool.revision)
     laggingPaths = logs.laggingPaths
-    expected = ResultClause(pool)
+    resultClause = ResultClause(pool)
     checked[.base] = BaseClause(pool).objections()
+    // A link that cannot be checked stays undecided.
     checked[.link] = LinkClause(pool, logs).objections(baseHolds: checked[.base] == [])
     checked[.run] = RunClause(pool).objections()
     checked[.end] = EndClause(pool, logs).objections()
     checked[.dissent] = DissentClause(pool).objections()
     checked[.quorum] = QuorumClause(pool, logs).objections()
     checked[.quorum]? += RunningQuorumClause(pool)?.objections() ?? []
-    checked[.result] = expected.objections(to: claim.result)
+    checked[.result] = resultClause.objections(to: claim.result)
   }
 
   /// What is proven.
@@ -105,6 +107,6 @@ package struct Proof: Sendable {
 
   /// Returns what is wrong with the written files, beyond what was known of the plan.
   package func objections(toWritten result: RepairResult) -> [Objection] {
-    expected.objections(to: result).filter { !objections(to: .result).contains($0) }
+    resultClause.objections(to: result).filter { !objections(to: .result).contains($0) }
   }
 }

@@ -18,9 +18,9 @@ extension HistoryTree {
 extension HistoryTree.Branch {
   fileprivate var markup: Markup {
     var html: Markup = "<ul class='tree'>"
-    for stop in stops {
-      html.add("<li class='stop'><code>\(stop.path)</code> \(stop.reach)")
-      if let help = stop.help { html.add("<br><em>\(help)</em>") }
+    for source in sources {
+      html.add("<li class='stop'><code>\(source.path)</code> \(source.reach)")
+      if let help = source.help { html.add("<br><em>\(help)</em>") }
       html.add("</li>\n")
     }
     if !branches.isEmpty {

@@ -46,7 +46,7 @@ struct ClusterSurvey {
       seats[position].condition = .lost
     }
     // Undo an assignment by elimination if the database may belong to a removed member.
-    for position in seats.indices where seats[position].isLeftOver {
+    for position in seats.indices where seats[position].isByElimination {
       guard let path = seats[position].site?.path, outage.repairs.ownerless.contains(path),
         seats[position].isLost
       else { continue }
@@ -116,6 +116,7 @@ struct ClusterSurvey {
 
   // MARK: Who can go on
 
+  /// Judges a member, and notes its repair, on which the judgment of the others builds.
   private mutating func condition(of seat: Seat, _ oldLogs: inout ReplacedLogs) throws
     -> Seat.Condition
   {

@@ -94,7 +94,7 @@ extension TargetReport {
     if let plan = offer.plan {
       prospect.keys = try plan.concernedKeys(progress: outage.setting.progress)
     }
-    (impact, self.prospect) = (ImpactSummary(report: self).with(prospect), prospect)
+    (impact, self.prospect) = (ImpactSummary(report: self).impact(of: prospect), prospect)
     if offer.grade == .whole, offer.step.losses.contains(where: \.isOfTornTail) {
       let isOnlyTorn = verdict != .errors && prospect.actions.count == 1
       impact?.outlook = isOnlyTorn ? .mendedAfterPowerCut : .mayLose

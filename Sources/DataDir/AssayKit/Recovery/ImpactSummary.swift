@@ -24,7 +24,7 @@ struct ImpactSummary {
   }
 
   /// Returns the impact with a planned repair.
-  func with(_ repair: RepairProspect) -> Impact {
+  func impact(of repair: RepairProspect) -> Impact {
     var found = Impact(harm ?? .rows)
     let isCertain = repair.losses.contains(where: \.isCertain)
     found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
@@ -74,6 +74,7 @@ struct ImpactSummary {
     let causes = groups.flatMap(\.causes).filter { $0.severity == .error }
     let ofPages = causes.filter { $0.problem.layer == .bolt && $0.place.page != nil }
     if worst.problem.layer == .bolt, !ofPages.isEmpty {
+      // A finding that stands for several is about one more page for each.
       return .pages(Set(ofPages.map(\.place.page)).count + ofPages.reduce(0) { $0 + $1.count - 1 })
     }
     let isOfRows = worst.problem.layer == .mvcc || worst.has(.foundByReplay)

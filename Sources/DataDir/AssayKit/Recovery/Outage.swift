@@ -117,7 +117,7 @@ struct Side {
   let paths: [String]
   /// The keys that no other history has in this state; nil if they are not known.
   var ownKeys: [[UInt8]]?
-  /// The leases, users and the like that only it has changed.
+  /// Its deletions, and the leases, users and the like that only it has changed.
   var ownChanges: [DataLoss] = []
   /// Whether no client has written a key in it.
   var isEmpty = false
@@ -125,10 +125,16 @@ struct Side {
 
 extension Side {
   fileprivate init(_ history: MembersReport.History) {
+    let deletions = DataLoss(
+      .lost,
+      .told("the deletions that \(shown(history.paths[0])) has made"),
+      keys: history.deletedKeys
+    )
     self.init(
       paths: history.paths,
       ownKeys: history.ownKeys,
-      ownChanges: history.ownBuckets.map { DataLoss(.changed, .bucket($0)) },
+      ownChanges: (history.deletedKeys.isEmpty ? [] : [deletions])
+        + history.ownBuckets.map { DataLoss(.changed, .bucket($0)) },
       isEmpty: history.revision == 1 && history.ownKeys?.isEmpty == true
     )
   }

@@ -90,8 +90,9 @@ struct PlanWriter {
       return RecoveryPlan(.keep, Restore(survey).adviceOnForks ?? advice)
     }
     let hasQuorum = survey.situation.quorum == .kept
+    let action = going.allSatisfy(\.isRunning) ? "etcd runs on" : "Start"
     let summary =
-      "Start \(going.titles): \(hasQuorum ? reach.text : "nothing of these files is lost")."
+      "\(action) \(going.titles): \(hasQuorum ? reach.text : "nothing of these files is lost")."
     guard hasQuorum, going.count > 1, !going.allSatisfy(\.isRunning),
       going.allSatisfy({ $0.site?.report.verdict != .errors })
     else { return RecoveryPlan(.keep, summary) }

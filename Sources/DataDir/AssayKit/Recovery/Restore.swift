@@ -61,6 +61,16 @@ struct Restore {
     return sources.flatMap { site in [continued(site), option(site)].compactMap { $0 } }
   }
 
+  /// No proof has compared the source with the files that a restore replaces.
+  private func replacedFiles(beside source: MemberSite) -> [DataLoss] {
+    survey.seats.compactMap(\.site).filter { givenUp.isEmpty && $0.path != source.path }
+      .map { DataLoss(.mayBeLost, .otherHistory($0.path)) }
+  }
+
+  private var v2Keys: [DataLoss] {
+    outage.comparison?.usesV2 == true ? [DataLoss(.lost, .v2Keys)] : []
+  }
+
   private func option(_ site: MemberSite) -> RecoveryOption {
     let revision = site.parts.backend?.revision ?? 1
     let isFile = path(of: site) == site.source && site.kind != .dataDir
@@ -71,18 +81,12 @@ struct Restore {
           + (isFile ? "revision \(revision)" : "the end of \(shown(path(of: site)))")
       )
     )
-    // No proof has compared the source with the files that it replaces.
-    let replaced = survey.seats.compactMap(\.site).filter {
-      givenUp.isEmpty && $0.path != site.path
-    }
-    .map { DataLoss(.mayBeLost, .otherHistory($0.path)) }
-    let hasV2 = outage.comparison?.usesV2 == true
     let steps = ClusterSteps(survey).restore(
       path(of: site),
-      options: hasV2 && !isFile ? ["--accept-loss"] : [],
-      loses: givenUp + replaced
+      options: !v2Keys.isEmpty && !isFile ? ["--accept-loss"] : [],
+      loses: givenUp + replacedFiles(beside: site)
         + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
-        + (hasV2 ? [DataLoss(.lost, .v2Keys)] : [])
+        + v2Keys
     )
     // A directory has entries beyond its database, so only the restore finds its revision.
     return RecoveryOption(
@@ -106,7 +110,8 @@ struct Restore {
     let steps = ClusterSteps(survey).restore(
       site.source,
       options: ["--source", log.source, "--index", "\(last)"],
-      loses: givenUp + [DataLoss(.mayBeLost, .told("all that was written after entry \(last)"))]
+      loses: givenUp + replacedFiles(beside: site)
+        + [DataLoss(.mayBeLost, .told("all that was written after entry \(last)"))] + v2Keys
     )
     return RecoveryOption(
       "restore \(shown(site.path)) with the segments of \(shown(log.path)) up to entry \(last); a lower "

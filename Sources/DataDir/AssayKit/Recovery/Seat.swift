@@ -30,7 +30,7 @@ struct Seat {
   /// Whether no file and no name shows that the directory is that of this member.
   var isAssumed = false
   /// Whether it has the directory only because it is the one member without any.
-  var isLeftOver = false
+  var isByElimination = false
   var condition = Condition.unnamed
 
   var name: String { record.shownName }
@@ -92,7 +92,7 @@ extension [Seat] {
       for (directory, position) in zip(rest, free) {
         give(directory, to: position)
         self[position].isAssumed = free.count > 1
-        self[position].isLeftOver = free.count == 1 && count > 1
+        self[position].isByElimination = free.count == 1 && count > 1
       }
     }
     return rest.map(\.path)

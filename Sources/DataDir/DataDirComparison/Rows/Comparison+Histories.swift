@@ -68,10 +68,32 @@ extension Comparison {
       let lacked = try others.compactMap {
         try keys(onlyIn: newestDatabase(of: $0), besides: [group])
       }
+      report.histories[report.histories.count - 1].deletedKeys = try keys(
+        deletedBy: group,
+        among: Set(lacked.joined()),
+        of: others
+      )
       if lacked.count == others.count {
         report.histories[report.histories.count - 1].lackedKeyCount = Set(lacked.joined()).count
       }
     }
+  }
+
+  /// Returns those keys of the other groups that a group has written since the fork, and lacks.
+  private func keys(deletedBy group: [Int], among theirs: Set<[UInt8]>, of others: [[Int]]) throws
+    -> [[UInt8]]
+  {
+    guard !theirs.isEmpty, let live = try newestDatabase(of: group)?.reader.liveRows(at: .max)
+    else { return [] }
+    let written = try keysWritten(by: group, afterForkFrom: others) ?? []
+    let deleted = try Set(
+      newestDatabase(of: group)?.reader.rows().rows.filter(\.isTombstone).map(\.content.key) ?? []
+    )
+    .union(members[group[0]].reader.log().writes.filter { $0.kind == .deletion }.map(\.content.key))
+    return written.filter { key in
+      let hash = WrittenContent(key: key.rawSpan).key
+      return theirs.contains(key) && live[hash] == nil && deleted.contains(hash)
+    }.sorted { $0.lexicographicallyPrecedes($1) }
   }
 
   /// Returns whether a group has the same history as another group, and is only behind it.

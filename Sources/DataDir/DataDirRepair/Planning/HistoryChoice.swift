@@ -12,7 +12,7 @@ internal import Replay
 /// the two. Only the proof of the chosen plan sees that part, and names what it had.
 struct HistoryChoice {
   /// Returns the WAL that continues a database, and the steps that make it.
-  typealias NewLog = (DatabaseChoice, _ isLinked: Bool) throws -> (ContinuedLog, [RepairStep])
+  typealias NewLog = (DatabaseChoice, _ mayTakeEntries: Bool) throws -> (ContinuedLog, [RepairStep])
 
   /// The directory as the search sees it.
   struct View {
@@ -103,12 +103,12 @@ struct HistoryChooser {
     guard input.isAlone else { throw RepairRefusal.needsOwnLog }
     // The later search has no WAL, and so cannot tell which voters have joined after its end.
     if let reason = try LaterVoters(input).objectionToBeingAlone() { throw reason }
-    let ofDatabase = choice(.database) { database, isLinked in
+    let ofDatabase = choice(.database) { database, mayTakeEntries in
       // Once etcd has run on the database, the later entries are of its history.
       let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
       return try LogContinuation(input, MembershipChange(input)).continuedLog(
         after: database,
-        takesEntries: hasServed && isOwn && isLinked
+        takesEntries: hasServed && isOwn && mayTakeEntries
       )
     }
     var kept = try view(without(.wal))

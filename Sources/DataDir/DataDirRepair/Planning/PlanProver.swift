@@ -31,11 +31,11 @@ struct PlanProver {
   /// Returns a proposal with its proof; it is made again if it leaves other members apart.
   ///
   /// With `--keep database`, nothing joins the chosen history without a link.
-  func proven(_ propose: (Proposals) throws -> RepairPlan?, isLinked: Bool = true) throws
+  func proven(_ propose: (Proposals) throws -> RepairPlan?, mayTakeEntries: Bool = true) throws
     -> RepairPlan?
   {
     for rule in [nil] + MembershipChange.LearnerRule.allCases {
-      let proposals = Proposals(input, learnerRule: rule, isLinked: isLinked)
+      let proposals = Proposals(input, learnerRule: rule, mayTakeEntries: mayTakeEntries)
       guard var plan = try propose(proposals) else { return nil }
       do {
         try prove(&plan)
@@ -47,7 +47,7 @@ struct PlanProver {
         plan.proof?.outcome(of: .link) != .holds
       {
         guard !plan.losses.contains(where: isOfUnlinkedSource) else { return nil }
-        if isLinked, kept.isAsked { return try proven(propose, isLinked: false) }
+        if mayTakeEntries, kept.isAsked { return try proven(propose, mayTakeEntries: false) }
       }
       if !proposals.change.leavesLearnersApart(plan) || rule == .remove { return plan }
     }

@@ -14,7 +14,7 @@ struct Proposals {
   /// What becomes of the other members.
   let change: MembershipChange
   /// Whether entries may be joined to a database that is kept without its WAL.
-  private let isLinked: Bool
+  private let mayTakeEntries: Bool
 
   private var report: TargetReport { input.report }
   private var parts: DirectoryParts { input.parts }
@@ -27,9 +27,9 @@ struct Proposals {
   init(
     _ input: RepairInput,
     learnerRule: MembershipChange.LearnerRule? = nil,
-    isLinked: Bool = true
+    mayTakeEntries: Bool = true
   ) {
-    (self.input, self.isLinked) = (input, isLinked)
+    (self.input, self.mayTakeEntries) = (input, mayTakeEntries)
     change = MembershipChange(input, learnerRule: learnerRule)
   }
 
@@ -49,6 +49,7 @@ struct Proposals {
     let rest = report.rootFindings.filter {
       ($0.severity == .error || $0.isRepairable) && !$0.has(.memberRows)
     }
+    // Each finding that is left must have its edit.
     guard !edits.isEmpty, parts.backend != nil, rest.count == pairEdits.count else { return nil }
     var promise = RepairPromise(report)
     promise.hashKV = nil
@@ -150,14 +151,14 @@ struct Proposals {
       (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
     } else if report.kind == .dataDir {
       let (log, logSteps) =
-        try input.choice?.newLog?(database, isLinked)
+        try input.choice?.newLog?(database, mayTakeEntries)
         ?? LogContinuation(input, change).continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
       plan.wipedRanges = database.lostPages(after: log.lastIndex)
-      let isOwn =
+      let needsOwnEdits =
         (database.steps.isEmpty || database.isJoined && input.isOwnDatabaseUsable)
         && scope == .everything
-      let edits = isOwn ? pairEdits + (changesMembers ? [] : memberEdits(report)) : []
+      let edits = needsOwnEdits ? pairEdits + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
       steps += edits.map(\.1) + logSteps
       if database.term ?? log.start.term != log.start.term { plan.edits.append(position(of: log)) }

@@ -38,9 +38,12 @@ struct ClaimMaker {
       memberID: plan.report.parts?.wal?.metadata?.nodeID ?? 0
     )
     switch plan.uncompacted ?? plan.database {
-    case .file: try takeFile(of: plan, promise, into: &claim)
+    case .file: try describeKeptFile(of: plan, promise, into: &claim)
     case .rebuilt(let rebuild):
-      try take(try rebuild.basePath.flatMap { try source(at: $0, in: pool.related) }, into: &claim)
+      try setBase(
+        to: try rebuild.basePath.flatMap { try source(at: $0, in: pool.related) },
+        into: &claim
+      )
       (claim.result.rows, claim.result.buckets) = (
         rebuild.rowSums, rebuild.smallBuckets.mapValues(\.byKey)
       )
@@ -48,7 +51,7 @@ struct ClaimMaker {
     case .joined(let joined):
       (claim.base, claim.start) = (.database(try pool.facts(of: joined.source)), try joined.start())
       claim.takeStartAsResult()
-    case .keys(let state): try take(state, into: &claim)
+    case .keys(let state): try describeKeys(of: state, into: &claim)
     }
     for edit in plan.edits { edit.apply(to: &claim.result.buckets) }
     claim.log = try plan.log?.entries.pieces.last?.log ?? log(for: claim)
@@ -64,18 +67,23 @@ struct ClaimMaker {
   }
 
   /// Begins with the tree of a source, or without one with the empty state.
-  private func take(_ source: SourceReader?, into claim: inout Claim) throws {
+  private func setBase(to source: SourceReader?, into claim: inout Claim) throws {
     guard let source else { return }
     let path = source.layout.database?.path ?? ""
     claim.begin(with: source, try pool.facts(of: source), findings: findings[path] ?? [])
   }
 
-  private func takeFile(of plan: RepairPlan, _ promise: RepairPromise, into claim: inout Claim)
+  private func describeKeptFile(
+    of plan: RepairPlan,
+    _ promise: RepairPromise,
+    into claim: inout Claim
+  )
     throws
   {
     let path = own.layout.database?.path ?? ""
     let other = try plan.changes.substitutes[path].flatMap { try source(at: $0, in: pool.related) }
-    try take(other ?? (plan.changes.patches[path] == nil ? own : older), into: &claim)
+    // Only the step back to the commit before patches the database.
+    try setBase(to: other ?? (plan.changes.patches[path] == nil ? own : older), into: &claim)
     if case .database(var facts) = claim.base, plan.restoresAgain {
       if facts.database?.contradiction == .databaseUnrestored {
         facts.database?.contradiction = nil
@@ -92,7 +100,7 @@ struct ClaimMaker {
     claim.takeStartAsResult()
   }
 
-  private func take(_ state: KeptState, into claim: inout Claim) throws {
+  private func describeKeys(of state: KeptState, into claim: inout Claim) throws {
     let keys = try state.read()
     var kept = Claim.Start()
     (kept.revision, kept.compaction) = (keys.revision, keys.revision)
@@ -100,13 +108,17 @@ struct ClaimMaker {
     try keys.forEachRow {
       kept.rows.append(HashedRow($0, KeyValueView(ifValid: $1) ?? .init(), in: $1))
     }
+    // The kept keys are the result; the first state follows from their origin.
     claim.start = kept
     claim.takeStartAsResult()
     claim.result.state = state.state
     switch state.origin {
     case .files(let related):
       claim.start = Claim.Start()
-      try take(try keys.databasePath.flatMap { try source(at: $0, in: related) }, into: &claim)
+      try setBase(
+        to: try keys.databasePath.flatMap { try source(at: $0, in: related) },
+        into: &claim
+      )
     case .rows(let rows):
       claim.base = .database(try pool.facts(of: own))
       (claim.start.rows, claim.start.compaction) = (try rows.hashedRows(), rows.compacted)

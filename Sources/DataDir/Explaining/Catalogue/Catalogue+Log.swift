@@ -66,8 +66,9 @@ extension Catalogue {
       ],
       "A file of the WAL that etcd needs is not there: the snapshot it starts from is older than "
         + "the first file, or a file between two others is missing. Something deleted, renamed or "
-        + "did not copy it; etcd itself deletes only the oldest files.",
-      findings: ["W1", "S4", "S1"],
+        + "did not copy it; etcd itself deletes only the oldest files. Or the .snap files are gone, "
+        + "so that etcd looks for the first file of the WAL, which it has purged.",
+      findings: ["W1", "W7", "S4", "S1"],
       advice: [
         Advice(
           "Look for the missing file where the directory was copied from, and put it back under "

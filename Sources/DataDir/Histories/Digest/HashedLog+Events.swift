@@ -3,7 +3,7 @@ internal import SchemaFormat
 
 /// The entries of a log that decide whether etcd has refused or dropped a write.
 ///
-/// They are a field of the digest's report, which earlier releases ignore.
+/// They are a field of the digest's report, which earlier releases of assay ignore.
 ///
 /// > Source: digest.md, "The events".
 extension HashedLog {
@@ -69,6 +69,7 @@ extension HashedLog {
       guard first <= end else { throw bytes.fault("a range of entries is out of order") }
       beforeDamage.append((first..<end, term))
     }
+    // This sorts the ranges, and resolves overlaps.
     setBeforeDamage(beforeDamage)
   }
 }

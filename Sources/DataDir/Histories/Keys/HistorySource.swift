@@ -17,7 +17,7 @@ package struct HistorySource: Sendable {
   /// The revisions of its rows that an earlier repair of the member has given up; they do not count.
   package var givenUp: Set<Revision> = []
 
-  /// Describes a database of the member itself.
+  /// Describes a source that counts in full; the caller narrows that.
   package init(_ reader: SourceReader) {
     (self.reader, appliedIndex) = (reader, reader.consistentIndex)
     if reader.isSealed { lastSealedRevision = .max }

@@ -2,6 +2,10 @@ internal import ByteCoding
 internal import DataDirCheck
 
 /// The rules that decide which entries have made which revisions.
+///
+/// A step of the ``EntryMatch`` is an entry that asks for a write, or a gap in the WAL. The match has
+/// the least and the greatest revision before each step, and these rules narrow them. Step 0 is all
+/// that came before the WAL, so `lower[1]` is the least revision with which that begins.
 extension KnownHistory {
   /// Greatest number of steps, revisions or versions that one rule looks at.
   static let searchCountMax = 64
@@ -16,6 +20,7 @@ extension KnownHistory {
     for position in looseRows {
       let revision = rows[position].sum.main
       let steps = known.steps(around: revision)
+      // At the limit of the search, a step counts as one that can have made the row.
       func find(in order: some Collection<Int>) -> Int? {
         order.enumerated().first { $0 == Self.searchCountMax || canMake($1, position) }?.element
       }
@@ -61,7 +66,7 @@ extension KnownHistory {
   /// Decides each entry by the versions that its keys may have had before it.
   ///
   /// - Parameter all: Whether to check the entries, too, from which nothing new can follow.
-  mutating func applyEntries(all: Bool) {
+  mutating func inferEffects(all: Bool) {
     placeRows()
     match.propagate()
     unknown = UnknownChanges(match, rows)
@@ -83,7 +88,9 @@ extension KnownHistory {
       } else if holds == true, changesKeys == true, log.unrefused.holds(first.index) {
         match.decide(number, hasEffect: true)
       } else if step.hasEffect == nil,
-        step.writes.contains(where: { leftNoRow($0, of: number) || leftKey($0, of: number) })
+        step.writes.contains(where: {
+          isFailedPut($0, of: number) || isFailedDeletion($0, of: number)
+        })
       {
         match.decide(number, hasEffect: false)
       }
@@ -213,7 +220,7 @@ extension KnownHistory {
   }
 
   /// Whether a delete provably failed: a key that it covers has no tombstone, or still exists.
-  private mutating func leftKey(_ position: Int, of step: Int) -> Bool {
+  private mutating func isFailedDeletion(_ position: Int, of step: Int) -> Bool {
     let write = log.writes[position]
     guard keyBudget > 0 else { return false }
     let keys = changes.keys(deletedBy: write, of: step)
@@ -232,7 +239,7 @@ extension KnownHistory {
   }
 
   /// Whether a put has failed: no page has its row, and nothing can have replaced it in time.
-  private func leftNoRow(_ position: Int, of step: Int) -> Bool {
+  private func isFailedPut(_ position: Int, of step: Int) -> Bool {
     let write = log.writes[position]
     guard write.kind == .put, let key = changes.keys[write.content.key],
       case let last = replacedBy(write.content.key, of: step), last < .max

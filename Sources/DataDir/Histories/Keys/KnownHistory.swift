@@ -59,9 +59,9 @@ package struct KnownHistory: Sendable {
     looseRows = Array(0..<rows.count)
     conclude { $0.placeRows() }
     attempt { history in
-      history.repeatUntilStable { $0.applyEntries(all: false) }
+      history.repeatUntilStable { $0.inferEffects(all: false) }
       // An entry that has a row and cannot have succeeded shows that a conclusion was wrong.
-      history.applyEntries(all: true)
+      history.inferEffects(all: true)
       history.match.propagate()
     }
     isContradictory = isContradictory || changes.lacksRanges
@@ -267,7 +267,7 @@ extension KnownHistory {
     // would be certain, and deleted keys would come back.
     var hope = self
     hope.log.unrefused = log.allCommitted
-    hope.conclude { $0.applyEntries(all: true) }
+    hope.conclude { $0.inferEffects(all: true) }
     hope.log.unrefused = log.unrefused
     return (hope.isContradictory ? self : hope).settled(through: index, in: database)
   }

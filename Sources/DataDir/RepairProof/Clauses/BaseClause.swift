@@ -18,7 +18,7 @@ struct BaseClause {
   init(_ pool: Pool) { self.pool = pool }
 
   func objections() -> [Objection] {
-    if case .empty = pool.claim.base, pool.run.isFounding, start.rows.isEmpty { return [] }
+    if case .empty = pool.claim.base, pool.run.isFounding, isEmpty { return [] }
     guard let source = pool.claim.base.source, let database = source.database else {
       return [
         Objection(.mayBeLost, .unreadableRows([2 ... .max]), keys: unkeptKeys),
@@ -39,6 +39,13 @@ struct BaseClause {
     )
     found += overflowingRows(of: database, copies)
     return found.isEmpty ? [] : found + appliedWrites(after: found) + pendingWrites(after: found)
+  }
+
+  /// Whether the first state has applied no entry, and has no key, lease, user, role or alarm.
+  private var isEmpty: Bool {
+    let settings = Settings(start.buckets)
+    return start.index == 0 && start.revision <= 1 && start.rows.isEmpty
+      && Settings.buckets.allSatisfy { settings.differences(from: Settings([:]), in: $0).isEmpty }
   }
 
   /// A source is of this history as far as it has a row of the base, or all along with an entry.

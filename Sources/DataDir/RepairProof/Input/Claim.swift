@@ -5,7 +5,9 @@ package import SchemaFormat
 
 /// What a repair says of its result: this base, and these entries, lead to these files.
 ///
-/// Nothing in it is believed. Each clause of a ``Proof`` holds a part of it to the sources.
+/// Each clause of a ``Proof`` holds a part of it to the sources. Taken as they are: the facts of the
+/// base, which are read like all others; whether the new files list one voter; and the choice among
+/// the outcomes that some release or flag gives an entry.
 package struct Claim {
   /// Where the first state comes from.
   package enum Base {
