@@ -51,19 +51,4 @@ package struct EarlierRepair {
       && source.report?.verdict == .errors && source.isSound()
   }
 
-  /// Returns the source's revisions that are missing from undamaged, compacted parts of this tree.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  func revisions(missingOf source: SourceReader) throws -> Set<Revision> {
-    // After lost writes, a tree can look whole without some of its rows.
-    guard !member.damage.hasOldLeaf, !member.damage.hidesEnds else { return [] }
-    let own = try member.rows()
-    let shown = try source.rows().rows.map(\.revision).filter { revision in
-      let position = own.shown.partitioningIndex { $0.upperBound >= revision }
-      return revision.main <= member.compactRevision
-        && own.shown[position...].first?.contains(revision) == true
-    }
-    return Set(shown).subtracting(own.rows.lazy.map(\.revision))
-  }
-
 }

@@ -9,9 +9,6 @@ internal import SchemaFormat
 package struct KnownDamage: Sendable {
   /// Whether it has an error in its pages or rows.
   package private(set) var isDamaged = false
-  /// Whether only pages of buckets other than `key` are damaged, without a sign of a lost write.
-  var isOnlyOfOtherBuckets: Bool { hasErrorsOnlyElsewhere && !isMixed && !mayBeUnwritten }
-  private var hasErrorsOnlyElsewhere = false
   /// Whether it was not verified.
   private(set) var isUnknown = false
   /// Whether its tree is sound, and only free pages show writes beyond the end of the log.
@@ -94,8 +91,6 @@ package struct KnownDamage: Sendable {
         || $0.problem == .authReference && $0.place.key?.bytes == Array(AuthKey.rootName.utf8)
     }
     isDamaged = !ofRows.isEmpty || hasStrayRoot || hasStrayLeaf
-    hasErrorsOnlyElsewhere =
-      isDamaged && errors.allSatisfy { ![nil, EtcdBucket.key.rawValue].contains($0.place.bucket) }
     hasStrays = !isDamaged && report.findings.contains { $0.has(.deletable) }
     let compacted = backend?.scheduledCompactRevision ?? 0
     let showsLaterWrites = { (finding: Finding) in

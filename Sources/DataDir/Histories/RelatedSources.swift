@@ -68,10 +68,7 @@ package struct RelatedSources: Sendable {
     switch relative.use {
     case .everything, .unproven: break
     case .origin: source.appliedIndex = try own.log().restoreIndex
-    case .someRows: (source.appliedIndex, source.hasAllKeys) = (nil, false)
-    case .rowsBeforeRepair:
-      (source.appliedIndex, source.hasAllKeys) = (nil, false)
-      source.givenUp = try EarlierRepair(own).revisions(missingOf: relative.source)
+    case .someRows, .rowsBeforeRepair: (source.appliedIndex, source.hasAllKeys) = (nil, false)
     case .rows, .nothing: source.appliedIndex = nil
     }
     return source

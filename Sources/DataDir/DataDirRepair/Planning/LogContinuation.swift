@@ -130,7 +130,7 @@ struct LogContinuation {
     let all = ((usingOwnLog ? [joined] : []) + others).ordered { isLogged($0) && !isLogged($1) }
       .map { $0.membership(at: database.index) }
     var found =
-      try input.membershipBesideForeignDatabase ?? all.first { !$0.confState.voters.isEmpty }
+      try membershipBesideForeignDatabase ?? all.first { !$0.confState.voters.isEmpty }
       ?? lastKnownMembership()
     // Without its snapshot file, a WAL has only the ids of the members.
     let records = all.flatMap(\.members) + (database.facts?.memberRows ?? [])
@@ -181,6 +181,17 @@ struct LogContinuation {
     state.term = term
     state.commit = max(start.index, min(state.commit, source.lastIndex))
     return state
+  }
+
+  /// The lone member of the WAL, if the database has the members of another cluster; otherwise nil.
+  private var membershipBesideForeignDatabase: Membership? {
+    guard let wal = parts.wal, input.peers.isEmpty,
+      input.report.findings.contains(where: {
+        $0.problem == .databaseForeign && $0.severity == .error
+      })
+    else { return nil }
+    let logged = parts.membership(at: wal.soundPart?.lastIndex ?? wal.lastValidIndex)
+    return logged.members.map(\.id) == [wal.metadata?.nodeID] ? logged : nil
   }
 
   /// Returns the membership if no part has that of the database's last entry.

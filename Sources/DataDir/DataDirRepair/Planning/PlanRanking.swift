@@ -18,8 +18,8 @@ struct PlanRanking {
 
   /// How much a plan loses.
   ///
-  /// If two lose as much for certain, a database of this history is better than one that may be, and
-  /// that better than one with gaps. Then it counts how many sources have other values.
+  /// If two lose as much for certain, a database without gaps is better. Then it counts how many
+  /// sources have other values.
   private func weight(of plan: RepairPlan) -> (Double, Int, Int, Double) {
     let untold = related.relatives.filter { $0.use == .unproven }.map(\.source.path)
     let foreign = (related.foreignPaths + untold).flatMap {
@@ -29,8 +29,9 @@ struct PlanRanking {
     let hasGaps = plan.proof?.objections(to: .base).contains {
       if case .unreadableRows = $0.subject { true } else { false }
     }
-    let rank = hasGaps == true ? 2 : plan.losses.contains(where: \.isOfAnyKey) ? 1 : 0
-    return (sizes.certain, rank, plan.proof.map(dissentWeight) ?? 0, sizes.possible)
+    return (
+      sizes.certain, hasGaps == true ? 1 : 0, plan.proof.map(dissentWeight) ?? 0, sizes.possible
+    )
   }
 
   /// Whether a loss says that a sound member is not what it seems.

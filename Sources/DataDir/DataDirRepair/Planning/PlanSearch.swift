@@ -268,8 +268,6 @@ struct PlanSearch {
       try consider { try $0.plan(refounding: origin) }
     }
     guard !input.isOwnDatabaseUsable || least != nil else { return }
-    // A join would put the writes of this WAL among the rows of another cluster.
-    if least != nil, input.membershipBesideForeignDatabase != nil, !related.own.isDamaged { return }
     // A join would be an empty database.
     if try related.relatives.count(where: { $0.use == .unproven }) > 1 && related.own.isBlank() {
       return refusal = refusal ?? .historyUnknown

@@ -101,7 +101,7 @@ struct Proposals {
     let promise = RepairPromise(result)
     var plan = plan(all.isEmpty ? copy : all, promise, changes, edits: edits)
     if !database.substitutes.isEmpty {
-      plan.wipedRanges = DatabaseChoice(result)?.lostPages(after: promise.lastIndex) ?? []
+      plan.wipedRanges = DatabaseChoice(result)?.lostPages(after: promise.consistentIndex) ?? []
     }
     return plan
   }

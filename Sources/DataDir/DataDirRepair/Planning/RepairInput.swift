@@ -91,15 +91,6 @@ struct RepairInput {
     return !report.concernsDatabase && parts.backend != nil && !related.own.damage.isMixed
   }
 
-  /// The lone member of the WAL, if the database has the members of another cluster; otherwise nil.
-  var membershipBesideForeignDatabase: Membership? {
-    guard let wal = parts.wal, peers.isEmpty,
-      report.findings.contains(where: { $0.problem == .databaseForeign && $0.severity == .error })
-    else { return nil }
-    let logged = parts.membership(at: wal.soundPart?.lastIndex ?? wal.lastValidIndex)
-    return logged.members.map(\.id) == [wal.metadata?.nodeID] ? logged : nil
-  }
-
   /// Returns a plan that does nothing, for a reason.
   func refused(_ reason: RepairRefusal) -> RepairPlan {
     let isEmpty = related.relatives.isEmpty && report.startsEmpty

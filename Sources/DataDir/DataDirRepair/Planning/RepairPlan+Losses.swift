@@ -48,8 +48,9 @@ extension RepairPlan {
       if case .revisions = $0.subject { return $0.path == path }
       return $0.subject == .rows(of: report.parts?.layout.database?.path ?? path)
     }
-    // Rows of another history than the WAL are not worth a salvage.
-    if case .rebuilt = database, proof?.outcome(of: .dissent) == .fails { return 0 }
+    // Rows of another history than a proven one are not worth a salvage.
+    let isProven = [.base, .link].allSatisfy { proof?.outcome(of: $0) == .holds }
+    if isProven, proof?.outcome(of: .dissent) == .fails { return 0 }
     return Set(objections.flatMap(\.keys)).count
   }
 

@@ -1,4 +1,4 @@
-package import SchemaFormat
+internal import SchemaFormat
 internal import Synchronization
 
 /// A source, and how far it is of the history that is repaired.
@@ -13,9 +13,6 @@ package struct HistorySource: Sendable {
   package var hasAllKeys = true
   /// A SHA-256 proves its rows up to this revision to be those of this history.
   package var lastSealedRevision: Int64 = 0
-
-  /// The revisions of its rows that an earlier repair of the member has given up; they do not count.
-  package var givenUp: Set<Revision> = []
 
   /// Describes a source that counts in full; the caller narrows that.
   package init(_ reader: SourceReader) {

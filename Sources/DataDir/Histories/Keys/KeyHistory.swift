@@ -153,7 +153,7 @@ private struct MakerSearch {
   mutating func finish(_ history: inout KeyHistory, _ log: HashedLog) {
     known.conclude { [open] known in
       for (step, moves) in open.reversed() + open { known.match.allow(moves, at: step) }
-      known.applyEntries(all: false)
+      known.inferEffects(all: false)
     }
     let fits = misfit == nil && !known.isContradictory
     for place in history.revisions.indices where fits {

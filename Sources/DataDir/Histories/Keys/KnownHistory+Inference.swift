@@ -73,10 +73,7 @@ extension KnownHistory {
     for (number, step) in match.steps.enumerated() where !step.isGap && !match.isContradictory {
       let first = log.writes[step.writes.lowerBound]
       guard first.condition != .branching else { continue }
-      let expected = first.expectedRevision ?? 0
-      let mayTie =
-        step.hasEffect == true && expected > match.lower[1] && match.step(making: expected) == nil
-      guard all || mayTie || step.hasEffect == nil else { continue }
+      guard all || step.hasEffect == nil else { continue }
       let holds = conditionHolds(number)
       var mayDelete = false
       let changesKeys = holds == false ? false : changesKeys(number, &mayDelete)
@@ -89,7 +86,7 @@ extension KnownHistory {
         match.decide(number, hasEffect: true)
       } else if step.hasEffect == nil,
         step.writes.contains(where: {
-          isFailedPut($0, of: number) || isFailedDeletion($0, of: number)
+          isFailedDeletion($0, of: number)
         })
       {
         match.decide(number, hasEffect: false)
@@ -133,7 +130,7 @@ extension KnownHistory {
   }
 
   /// Whether the comparison of an entry was true; nil if that is not known.
-  private mutating func conditionHolds(_ step: Int) -> Bool? {
+  private func conditionHolds(_ step: Int) -> Bool? {
     let write = log.writes[match.steps[step].writes.lowerBound]
     guard let expected = write.expectedRevision else {
       return write.condition == .always ? true : nil
@@ -145,12 +142,6 @@ extension KnownHistory {
     let mayBeHidden =
       state.isCutShort || state.isOpen && (expected == 0 || unknown.overlaps(expected...expected))
     if fitting.isEmpty { return mayBeHidden ? nil : false }
-    // After a success, the expected revision tells which put came before.
-    if match.steps[step].hasEffect == true, !mayBeHidden, fitting.count == 1, expected > 0,
-      case .write(let position) = fitting[0].origin
-    {
-      match.tie(match.stepCount(through: log.writes[position].index) - 1, to: expected)
-    }
     let isExact = expected == 0 || fitting.allSatisfy { $0.revisions == expected...expected }
     return fitting.count == state.versions.count && isExact && !state.isOpen ? true : nil
   }
@@ -238,21 +229,4 @@ extension KnownHistory {
     }
   }
 
-  /// Whether a put has failed: no page has its row, and nothing can have replaced it in time.
-  private func isFailedPut(_ position: Int, of step: Int) -> Bool {
-    let write = log.writes[position]
-    guard write.kind == .put, let key = changes.keys[write.content.key],
-      case let last = replacedBy(write.content.key, of: step), last < .max
-    else { return false }
-    let named = key.writes[key.writes.partitioningIndex { $0.step > step }...].lazy.map(\.step)
-    let wide = [changes.rangeSteps(of: key), changes.revocations(of: write.lease)].flatMap {
-      $0[$0.partitioningIndex { $0 > step }...].prefix(Self.searchCountMax)
-    }
-    let isReplaced = (Array(named.prefix(Self.searchCountMax)) + wide).contains {
-      match.steps[$0].hasEffect != false && match.lower[$0] < last
-    }
-    let first = match.lower[step] + 1
-    return !isReplaced && named.count <= Self.searchCountMax
-      && (last < first || !unknown.overlaps(first...last))
-  }
 }

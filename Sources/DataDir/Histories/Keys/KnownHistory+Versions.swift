@@ -163,10 +163,7 @@ extension KnownHistory {
       )
     } else if case .write(let position) = version.origin {
       own = match.stepCount(through: log.writes[position].index) - 1
-      removedBy = rows.compaction(
-        thatRemoved: log.writes[position].content.key,
-        at: version.revisions
-      )
+
     }
     var deletion: KeyVersion?
     for steps in [changes.rangeSteps(of: key), changes.revocations(of: version.lease)] {

@@ -128,7 +128,7 @@ package struct KnownHistory: Sendable {
     }
   }
 
-  /// Counts `version` and `create_revision` on from the row before a put, or back from the next.
+  /// Counts `version` and `create_revision` on from the row before a put.
   private mutating func findNumbers() {
     func previous(of position: Int, _ step: Int) -> KeyVersion? {
       let state = state(of: log.writes[position].content.key, at: moment(before: step))
@@ -145,7 +145,7 @@ package struct KnownHistory: Sendable {
       case _: VersionNumbers()
       }
     }
-    var puts: [(position: Int, step: Int, row: Int?)] = []
+
     for (number, step) in match.steps.enumerated() where step.hasEffect == true {
       let revisions = match.revisions(of: number)
       guard revisions.count == 1 else { continue }
@@ -153,7 +153,7 @@ package struct KnownHistory: Sendable {
       for position in step.writes where log.writes[position].kind == .put {
         let write = log.writes[position]
         let row = made.first { rows[$0].content.key == write.content.key }
-        puts.append((position, number, row))
+
         guard row.map(isReplaced) ?? true else { continue }
         let isNew = write.expectedRevision == 0
         let before = isNew ? VersionNumbers() : previous(of: position, number).flatMap(known)
@@ -167,19 +167,6 @@ package struct KnownHistory: Sendable {
           numbers[position] = nil
         }
       }
-    }
-    let lostKeys = Set(
-      puts.lazy.filter { [numbers] in $0.row == nil && numbers[$0.position] == nil }
-        .map { [log] in log.writes[$0.position].content.key }
-    )
-    for (position, step, row) in puts.reversed()
-    where lostKeys.contains(log.writes[position].content.key) {
-      guard var own = numbers[position] ?? row.map({ rows[$0].numbers }), own.version > 1,
-        let before = previous(of: position, step), before.isLive,
-        case .write(let earlier) = before.origin, numbers[earlier] == nil
-      else { continue }
-      own.version -= 1
-      numbers[earlier] = own
     }
   }
 }

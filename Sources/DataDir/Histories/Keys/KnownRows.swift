@@ -34,9 +34,6 @@ package struct KnownRows: Sendable {
   /// Revisions that plainly lack a row: each has some, numbered from zero.
   private(set) var missing: [ClosedRange<Int64>] = []
 
-  /// The compact revisions of the sources that have all keys, and no damage among their rows.
-  private var soundCompactions: [Int64] = []
-
   /// No server reaches this revision, so a row beyond it is damaged.
   static let revisionBound = Int64.max / 4
 
@@ -58,12 +55,12 @@ package struct KnownRows: Sendable {
     all = found.map(\.rows)
     var list: [Copy] = []
     for (number, source) in sources.enumerated() {
-      let last = min(source.lastRevision, Self.lastPlausibleRevision(all[number], source.reader))
+      let last = min(source.lastRevision, Self.revisionBound)
       let end = min(last, try source.reader.revision())
       let hasLostWrites = source.reader.damage.isMixed || source.reader.damage.mayBeUnwritten
       let firstLogged = hasLostWrites ? Ties.firstLogged(of: all[number], log.writes)?.main : nil
       for (position, row) in all[number].enumerated()
-      where row.sum.main <= last && !source.givenUp.contains(row.revision) {
+      where row.sum.main <= last {
         var copy = Copy(source: Int32(number), position: Int32(position))
         copy.isLogged = !row.isTombstone && log.hasPut(of: row.content)
         // Lost writes are recent, and may have left a stale overflow page under a sound leaf.
@@ -84,14 +81,6 @@ package struct KnownRows: Sendable {
   }
 
   private func row(_ copy: Copy) -> HashedRow { all[Int(copy.source)][Int(copy.position)] }
-
-  /// Nothing but its place proves the revision of a tombstone.
-  private static func lastPlausibleRevision(_ rows: [HashedRow], _ source: SourceReader) -> Int64 {
-    let lastPut = rows.last { !$0.isTombstone }?.sum.main ?? 1
-    let known = min(max(lastPut, source.compactRevision), revisionBound)
-    return source.isDamaged
-      ? known + Int64(rows.count(where: \.isTombstone)) + 1_000 : revisionBound
-  }
 
   private func best(of rivals: ArraySlice<Copy>) -> Copy {
     func rank(_ copy: Copy) -> (Int, Int) {
@@ -130,17 +119,6 @@ package struct KnownRows: Sendable {
         return RowSpan(span.range.lowerBound...high, compacted: span.compacted)
       }
       spans += rows.spans.compactMap(clipped)
-      // The member's own tree counts if only other buckets are damaged.
-      let damage = source.reader.damage
-      let isWhole =
-        try source.reader === sources[0].reader
-        ? rows.shown == [HashedRows.start...HashedRows.end] && damage.isOnlyOfOtherBuckets
-        : source.reader.isSound()
-      if case let compacted = source.reader.compactRevision, compacted <= source.lastRevision,
-        isWhole
-      {
-        soundCompactions.append(compacted)
-      }
       for gap in rows.gaps().lazy.compactMap(clipped) {
         let first = position { $0 > gap.range.lowerBound }
         for place in first..<max(first, position { $0 >= gap.range.upperBound }) {
@@ -201,22 +179,6 @@ package struct KnownRows: Sendable {
     ]
     .prefix { $0.revisions.lowerBound <= revisions.upperBound }
     .map { ($0.revisions.clamped(to: revisions), $0.last) }
-  }
-
-  /// Returns the first compaction after which a sound source lacks the row of a put; else `.max`.
-  ///
-  /// - Parameters:
-  ///   - key: Hash of the key.
-  ///   - revisions: The revisions at which the put may have been made.
-  /// - Returns: The compact revision.
-  func compaction(thatRemoved key: UInt64, at revisions: ClosedRange<Int64>) -> Int64 {
-    let others = positions(in: revisions)
-    guard others.count <= KnownHistory.searchCountMax,
-      others.allSatisfy({
-        copies[$0].removedBy < .max || copies[$0].isSound && self[$0].content.key != key
-      })
-    else { return .max }
-    return soundCompactions.filter { $0 >= revisions.upperBound }.min() ?? .max
   }
 
   /// Whether a compaction that has removed a row is believed to have removed its tombstone, too.
