@@ -221,7 +221,9 @@ struct RowPages: Sendable {
     var branches: [UInt64: OldTrees.Branch] = [:]
     // With damaged sizes, each page could claim the rest of the file.
     var spareByteCount = 4 * file.byteCount
-    for number in try file.storedPages(runs).joined() {
+    // To find the holes of a large file takes longer than to read one page.
+    let isOnePage = runs.count == 1 && runs[0].count == 1
+    for number in try (isOnePage ? runs : file.storedPages(runs)).joined() {
       // Most are overflow pages, of which the first bytes tell enough.
       var bytes = try file.file.bytes(at: Int(number) * size, byteCount: PageHeader.byteCount)
       guard let header = Self.header(bytes.rawSpan), header.id.rawValue == number else { continue }

@@ -298,10 +298,20 @@ struct JoinedRows: Sendable {
   /// Returns the keys of rows that were chosen for one moment, with the other buckets.
   ///
   /// - Throws: `FileError` if a source cannot be read.
-  /// - Complexity: O(*n*) in the bytes of the rows; keeps the keys with their values
+  /// - Complexity: O(*n*) in the bytes of the rows; values are read again when they are asked for
   func keys(buckets: [EtcdBucket: [[UInt8]: [UInt8]]]) throws -> ExportedKeys {
-    var pairs: [(Revision, KeyValue)] = []
-    try forEachRow { at, value in pairs.append((at.revision, try KeyValue(decoding: value))) }
-    return ExportedKeys(pairs.filter { !$1.key.isEmpty }, at: compacted, buckets: buckets)
+    var keys: [(key: [UInt8], modified: Revision)] = []
+    try forEachRow { at, value in
+      let key = value.array(try KeyValueView(decoding: value).key)
+      if !key.isEmpty { keys.append((key, at.revision)) }
+    }
+    var reader = KnownRowReader(known)
+    return ExportedKeys(keys, at: compacted, buckets: buckets) { revision in
+      let bytes = try value(
+        of: rows[rows.partitioningIndex { $0.at.revision >= revision }],
+        &reader
+      )
+      return try KeyValue(decoding: bytes.rawSpan)
+    }
   }
 }

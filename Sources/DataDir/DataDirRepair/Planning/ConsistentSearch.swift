@@ -37,8 +37,13 @@ struct ConsistentSearch {
       return nil
     }
     var proposals = try replayProposals(trustsDatabase: true)
+    // Inference is slow, and cannot lead beyond the last row and the last write.
+    if let last = try proposals.first(where: isLastState), let found = try newestProven(of: [last])
+    {
+      return found.plan
+    }
     let inferred = try related.history().lastProvenRevision()
-    if let inferred { proposals.append((inferred, { try states.provenPlan(at: inferred) })) }
+    if let inferred { proposals.append((inferred, nil, { try states.provenPlan(at: inferred) })) }
     let best = try newestProven(of: proposals)
     if let best, best.revision == proposals.map(\.revision).max() { return best.plan }
     // A value of the database may be wrong without a finding.
@@ -64,7 +69,15 @@ struct ConsistentSearch {
     return likely?.proof?.outcome(of: .dissent) == .holds && isMixed == false ? likely : nil
   }
 
-  private typealias Proposal = (revision: Int64, plan: () throws -> RepairPlan)
+  private typealias Proposal = (revision: Int64, index: UInt64?, plan: () throws -> RepairPlan)
+
+  /// Whether no source has a later row than a proposal, or a later entry that asks for one.
+  private func isLastState(_ proposal: Proposal) throws -> Bool {
+    try ([related.own] + related.relatives.map(\.source)).allSatisfy { source in
+      try source.rows().rows.last?.sum.main ?? 0 <= proposal.revision
+        && source.log().writes.last?.index ?? 0 <= proposal.index ?? 0
+    }
+  }
 
   /// Proposes the last states that the WAL leads to.
   private func replayProposals(trustsDatabase: Bool) throws -> [Proposal] {
@@ -80,7 +93,8 @@ struct ConsistentSearch {
     let isDistrusted = related.own.isDamaged && !related.own.damage.onlyShowsLaterWrites
     for (related, files) in views where trustsDatabase || !isDistrusted {
       let last = EarlierState(at: .end, of: related, trustsDatabase: trustsDatabase)
-      guard let end = try ifReached({ try last.read(in: files, progress: input.progress) }) else {
+      guard let end = try ifReached({ try last.position(in: files, progress: input.progress) })
+      else {
         continue
       }
       let state = EarlierState(
@@ -88,7 +102,7 @@ struct ConsistentSearch {
         of: related,
         trustsDatabase: trustsDatabase
       )
-      proposals.append((end.revision, { try states.plan(keeping: state, on: files) }))
+      proposals.append((end.revision, end.index, { try states.plan(keeping: state, on: files) }))
       // After an entry that `--force-new-cluster` has dropped, the WAL alone proves no state.
       guard let dropped = input.parts.wal?.entries.droppedByForce.first?.firstIndex else {
         continue
@@ -98,8 +112,10 @@ struct ConsistentSearch {
         of: related,
         trustsDatabase: trustsDatabase
       )
-      if let keys = try ifReached({ try before.read(in: files, progress: input.progress) }) {
-        proposals.append((keys.revision, { try states.plan(keeping: before, on: files) }))
+      if let keys = try ifReached({ try before.position(in: files, progress: input.progress) }) {
+        proposals.append(
+          (keys.revision, keys.index, { try states.plan(keeping: before, on: files) })
+        )
       }
     }
     return proposals
@@ -116,7 +132,7 @@ struct ConsistentSearch {
       guard plan.joinsKeys, let revision = plan.lastProvenRevision, revision < proposal.revision,
         revision > 1
       else { continue }
-      open = (open + [(revision, { try states.provenPlan(at: revision) })])
+      open = (open + [(revision, nil, { try states.provenPlan(at: revision) })])
         .ordered { $0.revision < $1.revision }
     }
     return nil

@@ -1,8 +1,12 @@
+internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
+internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import EtcdMessages
 internal import Histories
+internal import ProtoWire
 internal import RepairProof
 internal import Replay
 internal import SchemaFormat
@@ -10,8 +14,8 @@ internal import SchemaFormat
 /// The keys from which a member that is alone goes on, with a new database and a new log.
 struct KeptState: Sendable {
   enum Origin {
-    /// A sound database or the empty state, and entries, of these sources.
-    case files(RelatedSources)
+    /// The sound database at a path, or else the empty state, and entries of these sources.
+    case files(RelatedSources, databasePath: String?)
     /// The rows of a damaged database, up to their revision.
     case rows(JoinedRows)
     /// The newest value of each key that any page or entry has.
@@ -22,7 +26,13 @@ struct KeptState: Sendable {
   let state: RepairResult.State
   /// Where they come from.
   let origin: Origin
-  /// Reads the keys.
+  /// Their revision.
+  let revision: Int64
+  /// The row of each key, in order.
+  let rows: [HashedRow]
+  /// The other buckets.
+  let buckets: Buckets
+  /// Reads the keys with their values.
   let read: @Sendable () throws -> ExportedKeys
 }
 
@@ -55,11 +65,43 @@ struct StateProposals {
     guard !keys.lacksRows else { throw RepairRefusal.noDatabase(nil) }
     let kept = KeptState(
       state: .earlier(revision: keys.revision, index: keys.index),
-      origin: .files(state.related),
+      origin: .files(state.related, databasePath: keys.databasePath),
+      revision: keys.revision,
+      rows: try hashedRows(of: keys, in: state.related),
+      buckets: try keys.buckets().mapValues(\.byKey),
       read: read
     )
     let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
-    return try plan(keeping: kept, at: keys.revision, step)
+    return try plan(keeping: kept, step)
+  }
+
+  /// Reads only the values whose rows the database that the keys began with does not have.
+  private func hashedRows(of keys: ExportedKeys, in related: RelatedSources) throws -> [HashedRow] {
+    let sources = [related.own] + related.relatives.map(\.source)
+    let base = try sources.first {
+      $0.layout.database?.path == keys.databasePath && keys.databasePath != nil
+    }
+    .flatMap { try $0.isSound() ? $0.rows() : nil }
+    return try keys.keys.sorted { $0.modified < $1.modified }.map { key in
+      if let row = base?.copies(at: key.modified).first(where: \.isReached) { return row }
+      let value = try keys.pair(of: key).encoded(as: .gogo)
+      let view = try KeyValueView(decoding: value.rawSpan)
+      return HashedRow(RevisionKey(revision: key.modified), view, in: value.rawSpan)
+    }
+  }
+
+  /// Keeps rows that were chosen for one moment.
+  private func kept(_ rows: JoinedRows, as state: RepairResult.State, from origin: KeptState.Origin)
+    throws -> KeptState
+  {
+    let buckets = try smallBuckets()
+    return KeptState(
+      state: state,
+      origin: origin,
+      revision: rows.compacted,
+      rows: try rows.hashedRows().filter { $0.content.key != WrittenContent.emptyKey },
+      buckets: buckets
+    ) { try rows.keys(buckets: buckets) }
   }
 
   /// Proposes to go on from a revision at which the sources prove every key.
@@ -74,11 +116,8 @@ struct StateProposals {
       compacted: compacted <= revision ? compacted : 1,
       keeping: related.own
     )
-    let state = KeptState(state: .earlier(revision: revision, index: nil), origin: .rows(all)) {
-      [buckets = try smallBuckets()] in
-      try rows.keys(buckets: buckets)
-    }
-    return try plan(keeping: state, at: revision, .provenKeys(revision: revision))
+    let state = try kept(rows, as: .earlier(revision: revision, index: nil), from: .rows(all))
+    return try plan(keeping: state, .provenKeys(revision: revision))
   }
 
   /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
@@ -96,11 +135,8 @@ struct StateProposals {
       of: related,
       at: history.moment(atRevision: history.lastRevision)
     )
-    let state = KeptState(state: .mixed, origin: .salvage) { [buckets = try smallBuckets()] in
-      try rows.keys(buckets: buckets)
-    }
-    let keys = try state.read()
-    return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
+    let state = try kept(rows, as: .mixed, from: .salvage)
+    return try plan(keeping: state, .salvageKeys(count: state.rows.count))
   }
 
   /// Returns each bucket but `key` from the first database that has it whole, or else from the log.
@@ -128,7 +164,7 @@ struct StateProposals {
     return buckets
   }
 
-  private func plan(keeping state: KeptState, at last: Int64, _ step: RepairStep) throws
+  private func plan(keeping state: KeptState, _ step: RepairStep) throws
     -> RepairPlan
   {
     let all = [parts] + input.peers.map(\.parts)
@@ -136,7 +172,7 @@ struct StateProposals {
       all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
       + [related.own.consistentIndex]
     let index = marks.compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
-    let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
+    let known = (all.compactMap(\.backend?.revision) + [state.revision]).filter { $0 < .max / 2 }
     let revision = max(known.max() ?? 0, try revisionOfClients()) + MemberCommands.revisionBump
     return try proposals.plan(
       refounding: DatabaseChoice(state, step, index: max(index ?? 0, 1), revision: revision)

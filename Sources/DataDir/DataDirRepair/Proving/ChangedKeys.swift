@@ -84,7 +84,12 @@ package struct ChangedKeys {
     switch plan.database {
     case .rebuilt(let rebuild): try rebuild.forEachRow(take)
     case .joined(let joined): try joined.start().reader(take)
-    case .keys(let state): try state.read().forEachRow(take)
+    case .keys(let state):
+      let keys = try state.read()
+      for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
+        let value = try keys.pair(of: key).encoded(as: .gogo)
+        take(RevisionKey(revision: key.modified), value.rawSpan)
+      }
     case .file:
       let view = ChangedView(base: plan.reader, changes: plan.changes)
       guard let path = plan.report.parts?.layout.database?.path, try view.exists(path) else {

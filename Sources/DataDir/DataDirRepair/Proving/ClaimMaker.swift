@@ -101,22 +101,18 @@ struct ClaimMaker {
   }
 
   private func describeKeys(of state: KeptState, into claim: inout Claim) throws {
-    let keys = try state.read()
     var kept = Claim.Start()
-    (kept.revision, kept.compaction) = (keys.revision, keys.revision)
-    (kept.buckets, kept.reader) = (try keys.buckets().mapValues(\.byKey), keys.forEachRow)
-    try keys.forEachRow {
-      kept.rows.append(HashedRow($0, KeyValueView(ifValid: $1) ?? .init(), in: $1))
-    }
+    (kept.revision, kept.compaction) = (state.revision, state.revision)
+    (kept.rows, kept.buckets) = (state.rows, state.buckets)
     // The kept keys are the result; the first state follows from their origin.
     claim.start = kept
     claim.takeStartAsResult()
     claim.result.state = state.state
     switch state.origin {
-    case .files(let related):
+    case .files(let related, let path):
       claim.start = Claim.Start()
       try setBase(
-        to: try keys.databasePath.flatMap { try source(at: $0, in: related) },
+        to: try path.flatMap { try source(at: $0, in: related) },
         into: &claim
       )
     case .rows(let rows):
@@ -150,16 +146,6 @@ extension Claim.Start {
     reader = { [earlier = reader] body in
       try earlier(body)
       body(at, RawSpan())
-    }
-  }
-}
-
-extension ExportedKeys {
-  /// Calls a body with the row of each key, in the order of their revisions.
-  func forEachRow(_ body: (RevisionKey, RawSpan) -> Void) throws {
-    for key in keys.sorted(by: { $0.modified < $1.modified }) {
-      let value = try pair(of: key).encoded(as: .gogo)
-      body(RevisionKey(revision: key.modified), value.rawSpan)
     }
   }
 }

@@ -97,17 +97,17 @@ package struct ExportedKeys {
     if let reason = state.undecidedDrop { damage = ["writes may be missing: \(reason)"] }
   }
 
-  /// Takes keys that are in memory, each with the revision of its row, and the other buckets.
+  /// Takes keys with the revisions of their rows, the other buckets, and what reads such a row.
   package init(
-    _ rows: [(Revision, KeyValue)],
+    _ rows: [(key: [UInt8], modified: Revision)],
     at revision: Int64,
-    buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
+    buckets: [EtcdBucket: [[UInt8]: [UInt8]]],
+    reading row: @escaping (Revision) throws -> KeyValue
   ) {
-    let pairs = Dictionary(rows.lazy.map { ($1.key, $1) }) { $1 }
     self.revision = revision
-    keys = rows.map { Key(bytes: $1.key, modified: $0, place: nil) }
-      .sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
-    read = { pairs[$0.bytes] }
+    keys = rows.map { Key(bytes: $0.key, modified: $0.modified, place: nil) }
+      .sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
+    read = { try row($0.modified) }
     readBuckets = {
       buckets.mapValues {
         $0.map(StoredRow.init).sorted { $0.key.lexicographicallyPrecedes($1.key) }

@@ -188,7 +188,7 @@ struct DissentClause {
 
   private func database(_ database: DatabaseFacts, of source: SourceFacts) -> [Objection] {
     let rows = (isBase(database) ? [] : database.rows) + database.laterRows
-    let logged = Set(source.log?.writes.lazy.filter { $0.kind == .put }.map(\.content) ?? [])
+    lazy var logged = Set(source.log?.writes.lazy.filter { $0.kind == .put }.map(\.content) ?? [])
     let compacted = LiveKeys(rows.isEmpty ? [] : history.rows, at: start.compaction)
     let peers = pool.sources.filter { pool.sharesEntry($0.log) && pool.conflict(of: $0) == nil }
       .compactMap(\.database).filter { $0.contradiction == nil && $0.path != database.path }.map(

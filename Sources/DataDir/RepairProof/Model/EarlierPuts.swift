@@ -48,11 +48,18 @@ struct EarlierPuts {
   /// Returns the puts without a condition that the rows lack, or have in another order.
   private func outOfOrder() -> [HashedWrite] {
     let later = rows[rows.partitioningIndex { $0.sum.main >= compaction }...]
-    var positions = Dictionary(grouping: later.indices) { later[$0].content }
+    // For each content its last row that is not passed yet, and for each row the same one before it.
+    var (last, before) = ([WrittenContent: Int](minimumCapacity: later.count), [Int?]())
+    for position in later.indices {
+      before.append(last.updateValue(position, forKey: later[position].content))
+    }
     var (end, found, compactedCount) = (later.endIndex, [HashedWrite](), 0)
     for put in puts.reversed() {
-      while positions[put.content]?.last ?? -1 >= end { positions[put.content]?.removeLast() }
-      let position = positions[put.content]?.last
+      var position = last[put.content]
+      while let passed = position, passed >= end {
+        position = before[passed - later.startIndex]
+        last[put.content] = position
+      }
       if position != nil { compactedCount = 0 }
       guard put.succeeds(at: -1) == true else { continue }
       end = position ?? end
@@ -68,6 +75,7 @@ struct EarlierPuts {
   ///
   /// Another put of the WAL may have come first; so may one before the WAL, unless that has the row.
   private func withoutSuccessor() -> [HashedWrite] {
+    guard puts.contains(where: { $0.expectedRevision != nil }) else { return [] }
     let versions = Dictionary(grouping: rows, by: \.content.key)
     let written = Set(puts.map(\.content))
     return puts.filter { put in

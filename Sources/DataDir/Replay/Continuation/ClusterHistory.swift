@@ -152,6 +152,12 @@ package final class ClusterHistory {
     let path = database.browser.path
     guard database.damage.isEmpty, !excludedPaths.contains(path) else { return nil }
     if let known = revisions[path] { return known }
+    let report = sources.first { $0.layout.database?.path == path }?.report
+    if let report, let backend = report.parts?.backend, backend.isWhole,
+      !report.findings.contains(where: \.concernsDatabase)
+    {
+      return backend.revision
+    }
     var found: Int64?
     do {
       var stream = try RowStream(database.browser)
