@@ -24,7 +24,7 @@ extension Assay {
     result.notes += member.notes
     let alone = result.reports
     for position in alone.indices {
-      result.reports[position].allowEmptyBackup(among: alone)
+      EmptyBackup.allow(in: &result.reports[position], among: alone)
       result.reports[position].acceptAsNewMember(among: alone)
       result.reports[position].refuseAsNewMember(among: alone)
     }

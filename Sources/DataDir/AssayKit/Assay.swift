@@ -165,7 +165,11 @@ public struct Assay: Sendable {
       )
     report.addUnreadableSectors(of: files)
     report.addDataSetAside(on: files)
-    try report.addReclaimableSpace(on: files, progress: progress)
+    report.reclaimablePercent = try ReclaimableSpace.percent(
+      of: report,
+      on: files,
+      progress: progress
+    )
     if report.verdict != .errors { replay = nil }
     return (report, replay)
   }

@@ -183,7 +183,7 @@ extension DataLoss {
       "      " + (namesKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    let least = mayConcernMore ? "at least " : ""
+    let least = subject == .mixedTimes ? "above all " : mayConcernMore ? "at least " : ""
     return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])

@@ -33,6 +33,7 @@ package struct Verifier<Runner: WorkRunner> {
   ) throws -> TargetReport {
     var report = try check.run(path, walDirectory: walDirectory, follower: follower)
     report.addEntriesCutOff(on: fileSystem)
+    try report.addFullLastSegment(on: fileSystem)
     try report.addPutOnMissingLease(on: fileSystem)
     report.forecastStart()
     let isReplayable = report.isReplayable

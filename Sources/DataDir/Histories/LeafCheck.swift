@@ -48,13 +48,14 @@ struct LeafCheck {
         spoiled.formUnion(pages.dropFirst(pages.count > 1 ? 1 : 0))
       }
     }
+    // The leaf may be empty, or its last element unreadable.
     guard case let last?? = elements.last else { return }
     let (bytes, end, position) = (page.bytes, last.value.upperBound, pages(of: last).upperBound)
     if page.isInline
       || bytes.rawSpan.isZero(end..<max(end, min((position + 1) * size, bytes.count)))
     {
       lastItem = elements.count - 1
-      // Values of Kubernetes end with one zero.
+      // Zeros may be a block that was never written; values of Kubernetes end with only one.
       if !bytes.rawSpan.isZero(max(end - 2, 0)..<end) {
         confirmed.insert(blocks(of: last).upperBound)
       }

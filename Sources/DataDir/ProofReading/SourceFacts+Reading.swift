@@ -85,6 +85,7 @@ extension LogFacts {
     else { return nil }
     let log = try source.log()
     self.init(log, at: source.layout.wal?.path ?? source.path)
+    // Term 1 has the founders, which are no change.
     changes += wal.keptEntries.filter { $0.payload.kind == .confChange && $0.term > 1 }
       .map { ($0.index, .members, nil) }
     commit = min(wal.hardState?.commit ?? 0, WALReport.indexBound)
@@ -95,8 +96,6 @@ extension LogFacts {
     (goesOnBehindTear, vote) = (
       wal.hasRecordsBehindTear, wal.isHardStateCertain ? wal.hardState : nil
     )
-    // A server begins the next segment as soon as one is full.
-    let isFull = wal.end == .clean && last.validByteCount >= SegmentEncoder.segmentByteCount
     let isUnreadable = report.findings.contains { finding in
       finding.problem == .unreadableSectors && finding.place.file?.hasSuffix(last.name) == true
         && last.mayGoOn(at: finding.place.offset ?? 0, wal.end)
@@ -107,7 +106,8 @@ extension LogFacts {
       && report.findings.contains { $0.problem.layer == .wal && $0.severity == .error }
       && wal.soundPart.map { $0.lastIndex >= log.entries.last?.index ?? 0 } == true
     isTorn = wal.end != .clean
-    hasEnd = !wal.end.isCorrupt && !isFull && !isUnreadable && !endsInDamage
+    hasEnd = !wal.end.isCorrupt && !wal.endsWithFullSegment && !isUnreadable && !endsInDamage
+    // A stored digest has only hashes, and cannot be read again.
     guard report.origin?.isConnected != false else { return }
     reader = { try source.forEachEntry(from: $0, $1) }
   }

@@ -180,7 +180,7 @@ package struct ReportPage {
     html.add(term: "logs", comparison?.logMatching)
     html.add(term: "rows", comparison?.rowText)
     for history in comparison?.histories ?? [] {
-      html.add(term: "history", "\(history.text) \(history.keyLines.joined(separator: ", "))")
+      html.add(term: "history", "\(history.text) \(history.keyLines.joined(separator: " "))")
     }
     html.add(term: "best source", comparison?.bestMember)
     for text in comparison?.unproven ?? [] { html.add(term: "unproven", text) }

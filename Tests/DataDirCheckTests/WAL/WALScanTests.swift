@@ -85,8 +85,8 @@ struct WALScanTests {
   @Test func `every problem that the log alone shows has a recipe`() throws {
     let problems = Problem.catalogue.filter { $0.layer == .wal }
     let found = try WALRecipes.all.flatMap { try findings(of: $0) }.map(\.problem)
-    let besideCopy = try self.problems(ofCutLogCommitting: 2)
-    #expect(Set(problems).subtracting(found + besideCopy) == [.snapshotFileMissing, .noVoter])
+    let inDirectory = try self.problems(ofCutLogCommitting: 2) + self.problems(ofFullSegment: false)
+    #expect(Set(problems).subtracting(found + inDirectory) == [.snapshotFileMissing, .noVoter])
   }
 
   /// Verifies a log beside a `.broken` copy that has three more entries, and commits some of them.
@@ -105,6 +105,21 @@ struct WALScanTests {
   @Test(arguments: 0...3)
   func `entries that were cut off are reported only if one was committed`(count: Int) throws {
     #expect(try problems(ofCutLogCommitting: count).contains(.entriesCutOff) == (count > 0))
+  }
+
+  /// Verifies a log whose first segment has reached the size at which etcd begins another.
+  private func problems(ofFullSegment isFollowed: Bool) throws -> [Problem] {
+    var log = LogBuilder()
+    log.join()
+    for _ in 0..<64 { log.put(byteCount: 1_000_000) }
+    if isFollowed { log.cut() }
+    let files = log.files().map { ("d/" + $0, $1) }
+    let disk = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: files))
+    return try Verifier(disk, runner: SerialRunner()).verify("d").findings.map(\.problem)
+  }
+
+  @Test func `a full segment is no sign of loss if another follows`() throws {
+    #expect(try !problems(ofFullSegment: true).contains(.lastSegmentFull))
   }
 
   @Test func `a purged log starts at a later segment`() throws {

@@ -66,6 +66,7 @@ struct ClusterSteps {
       return RecoveryStep(command, .removeMember(name: seat.name), hints: control.hints)
     }
     var cluster = serving
+    // A rebuilt cluster has no learners; a note tells the operator to add them.
     let waiting = areListed ? learners : []
     cluster += waiting.map(\.seat)
     for (seat, losses) in voters + waiting {

@@ -73,8 +73,10 @@ struct ClusterSurvey {
   var leftovers: [MemberSite] {
     let reached =
       seats.compactMap { $0.site.flatMap(outage.compared)?.member.reachedIndex }.max() ?? 0
+    // Before a history is chosen, no directory has its member.
     return sites.filter { site in
-      site.kind == .dataDir && site.report.verdict == .errors && !unplaced.contains(site.path)
+      !isSplit && site.kind == .dataDir && site.report.verdict == .errors
+        && !unplaced.contains(site.path)
         && !seats.contains { $0.site?.path == site.path }
         && (site.parts.wal?.metadata != nil
           || outage.compared(site)?.member.reachedIndex ?? 0 < reached)
@@ -124,6 +126,7 @@ struct ClusterSurvey {
       return seat.isNamed || outage.setting.areOthersLost ? .lost : .unnamed
     }
     let compared = comparison.flatMap { _ in outage.compared(site) }
+    // The directory is of a history that is given up.
     guard sites.contains(where: { $0.path == site.path }) else { return .lost }
     let isUnusable = compared.map { !$0.member.isSound && site.lossOfTornTail == nil } ?? false
     guard site.needsRepair || isUnusable else {

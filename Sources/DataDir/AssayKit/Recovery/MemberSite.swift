@@ -75,6 +75,7 @@ struct MemberSite {
       switch finding.problem {
       case .startFails: addAgain
       case .indexBeyondLog, .memberUnnamed: isError ? restoreCopy : nil
+      // A copy that `etcdutl backup` has made serves only after one forced start.
       case .copiedMember:
         root.map { root in
           let start =
@@ -183,7 +184,8 @@ extension MemberSite {
     // A learner answers none of these requests.
     let voters = members.filter { !$0.isLearner }
     let one = control(of: owner.map { $0.isLearner ? Array(voters.prefix(1)) : [$0] } ?? [])
-    if report.isFullOfLiveKeys, let percent = report.reclaimablePercent {
+    // The alarm would soon return after a compaction and a defragmentation.
+    if let percent = report.reclaimablePercent, percent < 10 {
       let disarm = one.command.adding(["alarm", "disarm"])
       return [
         RecoveryStep(

@@ -76,7 +76,7 @@ package struct Recovery {
     throws
   {
     let outage = Outage(
-      reports.map { $0.withOwnSteps(comparison, reports, setting) },
+      reports.map { FindingSteps(report: $0).own(comparison, reports, setting) },
       comparison,
       setting
     )
@@ -84,8 +84,7 @@ package struct Recovery {
     let plan = try outage.fitted(writer.plan())
     self.plan = plan
     self.reports = try outage.reports.map { report in
-      var report = report
-      try report.follow(plan, outage)
+      var report = try FindingSteps(report: report).following(plan, outage)
       report.wayOut = try writer.stepsWithoutOthers(report)
       return report
     }

@@ -180,6 +180,10 @@ package struct WALReport: Sendable {
   }
   /// Names of the copies that etcd or a repair has made before it cut a segment.
   package var brokenNames: [String] { foreignNames.filter { LogFileKind($0) == .broken } }
+  /// Whether the last segment is full; a server then begins the next one at once.
+  package var endsWithFullSegment: Bool {
+    end == .clean && segments.last?.validByteCount ?? 0 >= SegmentEncoder.segmentByteCount
+  }
 
   /// The term of an entry; nil if the log does not have it.
   ///

@@ -146,6 +146,7 @@ extension Problem {
     .foreignFile,
     .brokenFile,
     .entriesCutOff,
+    .lastSegmentFull,
     .leftoverDirectory,
     .crcMismatch,
     .crcMismatchAtEnd,

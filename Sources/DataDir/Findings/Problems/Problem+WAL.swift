@@ -120,6 +120,20 @@ extension Problem {
     traits: .leavesDataIntact,
     redacts: .key
   )
+  /// The last segment is full, and a server begins the next one before it acknowledges more.
+  package static let lastSegmentFull = Problem(
+    "wal.last-segment-full",
+    "W1",
+    "newest WAL writes may be gone",
+    .warning,
+    .wal,
+    consequence:
+      "unless etcd was killed just then, newer segments are missing, and etcd starts without "
+      + "their writes; look for them, or name another member or a later backup too",
+    evidence: .stage(0),
+    traits: .leavesDataIntact,
+    redacts: .detailsOfKey
+  )
   /// A temporary directory from the creation of the log.
   package static let leftoverDirectory = Problem(
     "wal.leftover-directory",

@@ -15,6 +15,7 @@ extension HashedLog {
     var (room, first, rest) = (Self.storedByteCountMax, UInt64.max, writes[...])
     let granting = Set(grants.lazy.map(\.index))
     for entry in entries.reversed() {
+      // A packed entry takes about 8 bytes, and a grant 20 more.
       room -= granting.contains(entry.index) ? 28 : 8
       while let write = rest.last, write.index >= entry.index {
         room -= (isRow(write.content) ? 10 : 20) + (write.lease == 0 ? 0 : 10)

@@ -2,9 +2,6 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import SchemaFormat
 
-extension SourceReader {
-}
-
 /// Finds the ties in a damaged database, where no tie is known to be right.
 ///
 /// If a client writes a value again, a row from before or after the WAL can be the only one left

@@ -23,7 +23,10 @@ struct BaseClause {
       return [
         Objection(.mayBeLost, .unreadableRows([2 ... .max]), keys: unkeptKeys),
         Objection(.doubtful, .mixedTimes, keys: guessedKeys),
-      ] + (Settings.buckets + [.members]).map { Objection(.mayBeLost, $0) } + unlinkedSources()
+      ]
+        + (Settings.buckets + [.members]).map {
+          Objection(.mayBeLost, $0, names: unkeptNames(in: $0))
+        } + unlinkedSources()
     }
     let copies = [(database, Int64.max)] + pool.sources.compactMap { copy($0, beside: source) }
     let isUnchanged = pool.isBaseUnchanged
@@ -97,6 +100,13 @@ struct BaseClause {
     let stored = pool.own.database.flatMap { $0.isReadable ? $0.rows : nil } ?? []
     return unwrittenKeys.union(loose.map(\.content.key))
       .union(pool.served.changed(from: LiveKeys(stored, where: \.isReached)))
+  }
+
+  /// Returns the users or roles that an entry names, and the base has not.
+  private func unkeptNames(in bucket: EtcdBucket) -> [[UInt8]] {
+    guard bucket == .authUsers || bucket == .authRoles else { return [] }
+    let logged = (pool.own.log?.changes ?? []).filter { $0.bucket == bucket }.compactMap(\.name)
+    return Array(Set(logged).subtracting(Settings(start.buckets).names(in: bucket)))
   }
 
   /// If the member's WAL goes back to the first entry or to a restore, the keys that it has not put.

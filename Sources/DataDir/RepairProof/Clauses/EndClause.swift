@@ -105,22 +105,23 @@ struct EndClause {
 
   /// Returns what a result gives up that is not said to be the latest state.
   private func laterChanges() -> [Objection] {
-    guard case .earlier(let revision, let index) = pool.claim.result.state else {
+    guard case .earlier(let revision, _) = pool.claim.result.state else {
       return [Objection(.mayBeLost, .unreadableRows([2 ... .max]))]
     }
     let sources = pool.sources.filter { $0.isOwn || pool.isOfHistory($0) }
     var keys = Set(sources.flatMap(rows).flatMap(\.keys))
     for log in sources.compactMap(\.log) {
-      keys.formUnion(pool.keys(changedBy: log.writes.after(last > 0 ? last : .max)))
-      if index == nil { keys.formUnion(pool.served.lacking(log.writes)) }
+      keys.formUnion(
+        last > 0 ? pool.keys(changedBy: log.writes.after(last)) : pool.served.lacking(log.writes)
+      )
     }
     let later = [min(revision, .max - 1) + 1 ... .max]
     // The other buckets have no revisions, so only every later entry shows that they are unchanged.
     let end = sources.map(pool.lastMark).reduce(last, max)
     let isLogged =
-      index != nil && logs.hasOwn
+      last > 0 && logs.hasOwn
       && (end == last || pool.own.log?.runs.covers(last + 1...end) == true)
-    let changes = sources.flatMap { $0.log?.changes ?? [] }.filter { $0.index > index ?? 0 }
+    let changes = sources.flatMap { $0.log?.changes ?? [] }.filter { $0.index > last }
     let buckets = (Settings.buckets + [.members]).compactMap { bucket -> Objection? in
       let own = changes.filter { $0.bucket == bucket }
       let isCleared = bucket == .alarm && !pool.history.settings.names(in: .alarm).isEmpty

@@ -61,6 +61,7 @@ struct EarlierPuts {
         last[put.content] = position
       }
       if position != nil { compactedCount = 0 }
+      // No key has revision -1, so only a put without a condition and a lease passes.
       guard put.succeeds(at: -1) == true else { continue }
       end = position ?? end
       if position == nil {
@@ -68,6 +69,7 @@ struct EarlierPuts {
         compactedCount += compaction > 1 ? 1 : 0
       }
     }
+    // The missing puts before all that have a row may have been compacted.
     return found.dropLast(compactedCount)
   }
 

@@ -7,6 +7,24 @@ internal import Histories
 internal import WALFormat
 
 extension TargetReport {
+  /// W1: adds a full last segment, unless a running server has begun the next one since.
+  mutating func addFullLastSegment(on files: any FileSystem) throws(FileError) {
+    guard let part = parts?.layout.wal, let wal = parts?.wal, wal.endsWithFullSegment,
+      let last = wal.segments.last,
+      try WALDirectory(fileSystem: files, path: part.path).segments.last?.name.sequence
+        == last.sequence
+    else { return }
+    let file = (part.name.isEmpty ? "" : part.name + "/") + last.name
+    add([
+      Finding(
+        .lastSegmentFull,
+        at: Place(file: file, index: wal.lastIndex),
+        observed: "\(grouped(last.validByteCount)) bytes of records",
+        expected: "a later segment"
+      )
+    ])
+  }
+
   /// W1: adds the `.broken` files with committed entries that the WAL lacks.
   mutating func addEntriesCutOff(on files: any FileSystem) {
     guard let part = parts?.layout.wal, let wal = parts?.wal else { return }
