@@ -148,6 +148,7 @@ struct WholePlanTests {
       "\(report)"
     )
     #expect(report.contains("LOSES the deletions that m1 has made (1 key)"), "\(report)")
+    #expect(!report.contains("older files of a member"), "\(report)")
     let served = try follow(report, "history of m2 and m3;", cluster)
     #expect(served == Array(repeating: ["shared", "deleted", "together"], count: 3))
   }

@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import EtcdMessages
 internal import SchemaFormat
 
 /// Finds the members of a cluster, and the directory in which each one starts.
@@ -82,13 +83,19 @@ struct Seating {
     _ comparison: MembersReport?
   ) -> MemberSite? {
     let same = own.filter { $0.parts.owner?.isSame(as: record) == true }
+    // A WAL that has lost all its entries lists no members, but still has the id of its own.
+    let emptied = own.first {
+      $0.parts.members.isEmpty && $0.parts.wal?.metadata?.nodeID == record.id
+    }
     guard comparison != nil else {
-      return same.first { $0.parts.owner?.id == record.id } ?? same.first
+      return same.first { $0.parts.owner?.id == record.id } ?? same.first ?? emptied
     }
     let seated = outage.sites.first {
       $0.kind == .dataDir && outage.compared($0)?.member.seat == record.id
     }
-    guard let seated, !own.contains(where: { $0.path == seated.path }) else { return seated }
+    guard let seated, !own.contains(where: { $0.path == seated.path }) else {
+      return seated ?? emptied
+    }
     // The newest files of the member lie where etcd does not look.
     return same.first ?? seated
   }
