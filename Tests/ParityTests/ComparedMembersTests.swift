@@ -167,7 +167,10 @@ struct ComparedMembersTests {
     #expect(comparison.members.first { $0.path == best }?.source?.lostEntries == 0)
     let commands = comparison.recovery.steps.map(\.command)
     // If the steps are pasted before that member runs, they must stop before another one may start.
-    let count = try #require(commands.firstIndex { $0.hasSuffix("--running") }, "\(comparison.recovery)")
+    let count = try #require(
+      commands.firstIndex { $0.hasSuffix("--running") },
+      "\(comparison.recovery)"
+    )
     try cluster.carryOut(Array(commands[..<count]))
     #expect(throws: PeerError.self) { try cluster.run(commands[count] + " --timeout 1") }
     try cluster.carryOut(Array(commands[count...]))

@@ -3,7 +3,9 @@ internal import DataDirCheck
 internal import EtcdMessages
 internal import SchemaFormat
 
-/// Decides which member a directory belongs to. Only its WAL says that; a database does not.
+/// Decides which member a directory belongs to.
+///
+/// Only its WAL says that; a database does not.
 struct MemberIdentity {
   private let input: RepairInput
 
