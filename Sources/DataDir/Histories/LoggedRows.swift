@@ -26,7 +26,7 @@ struct LoggedRows {
   /// Whether the WAL may have created the key of a matching row, or writes different values to it.
   private var hasChange = false
 
-  /// Whether a row has the content of a put that expects an older revision than the row has.
+  /// Whether a row matches a put whose transaction compares with a revision below that of the row.
   ///
   /// That put made the row: a client that only repeats its value has read it, and expects no older one.
   private var hasOwnComparison = false

@@ -24,7 +24,7 @@ package struct SourceRelation: Equatable, Sendable {
     case sameEntry(UInt64), sameRow(Int64), loggedRows
     /// The transactions of a restored log expect the rows and the revision of the other.
     case expectedRows
-    /// They have different entries or rows, or the rows of one are not what the other writes.
+    /// An entry or a row differs, or one source has rows that the other's WAL did not write.
     case otherEntry(UInt64), otherRow(Int64), unloggedRows
     /// They share no row, and have one that differs no more than it would by damage.
     case similarRow(Int64)

@@ -112,7 +112,7 @@ struct ThirdSources {
     }
   }
 
-  /// Relates the sources that have nothing to compare with the first one through the others.
+  /// Links a source that does not overlap the first one, by way of a source that overlaps both.
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
     // Where nothing can be read, there is nothing to mix.

@@ -5,7 +5,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
 
-/// Gives the findings of a report their steps: their own before the plan, and those of the plan after it.
+/// Attaches to each finding the commands that fix it: its own, or those of the recovery plan.
 struct FindingSteps {
   let report: TargetReport
 

@@ -94,7 +94,7 @@ struct PlanNotes {
 
   // MARK: Members that were not named
 
-  /// A new leader that lacks committed entries would overwrite their last copy.
+  /// Warns that a leader without some committed entries would overwrite their last copy.
   private var lostCommits: String? {
     guard startsMembers, survey.comparison?.hasLostCommits == true, !survey.unnamed.isEmpty else {
       return nil

@@ -33,7 +33,7 @@ struct RepairInput {
   var peers: [Source] { sources.filter { $0.relative.use == .everything } }
   /// Those of them whose logs prove what this one held.
   let peerLogs: [PeerLog]
-  /// File system with the directories.
+  /// The file system from which all sources are read.
   let fileSystem: any FileSystem
   let checks: Checks
   let progress: any ProgressSink
@@ -44,7 +44,7 @@ struct RepairInput {
   /// What a plan may change.
   var scope: RepairScope { goal.scope }
 
-  /// Whether the database or the WAL is kept; nil if the search uses both.
+  /// Which history to keep, that of the database or that of the WAL; nil to use both.
   var choice: HistoryChoice?
 
   /// The facts of all sources.

@@ -58,7 +58,7 @@ struct Container {
     )
   }
 
-  /// Where its volumes are on the host, by their names; those with an unknown place are left out.
+  /// The host path of each volume, by name; a volume whose path is unknown is left out.
   var volumes: [String: String] {
     let names = (description["Mounts"]?.arrayValue ?? []).compactMap { $0["Name"]?.stringValue }
     let all = names.isEmpty ? nil : programs.document(of: ["docker", "volume", "inspect"] + names)
