@@ -105,7 +105,7 @@ let package = Package(
   targets: [
     .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
     .target(name: "CPrefetch", path: "Sources/Base/CPrefetch"),
-    module("Base/ByteCoding", ["CChecksum"], lifetimes),
+    module("Base/ByteCoding", ["CChecksum", "CPrefetch"], lifetimes),
     module("Base/Environment", ["ByteCoding"]),
 
     module("Formats/ProtoWire", base),

@@ -216,11 +216,10 @@ final class ReplayRun {
       isStored.indices.lazy.filter { !isStored[$0] }.map { self.rows.records[$0].sum.at.revision }
     )
     var found: [(key: [UInt8], revision: Int64)] = []
-    machine.store.index.visit(.all, at: machine.revision) { key, state in
+    machine.store.index.visitAll(at: machine.revision) { key, state in
       if lacking.contains(state.modified) { found.append((key.array(), state.modified.main)) }
-      return true
     }
-    return found
+    return found.sorted { $0.key.lexicographicallyPrecedes($1.key) }
   }
 
   /// Index of the last entry that the initial state contains.

@@ -14,6 +14,7 @@ struct TreeIndexMachine {
     case compact
     case compactStep
     case restart
+    case order
   }
 
   private let rules: KeyIndexRules
@@ -35,6 +36,7 @@ struct TreeIndexMachine {
     layout.nodeCapacity = choices.element(of: [3, 4, 5, 8])
     layout.deadByteCountMax = choices.element(of: [0, 40, 4096])
     layout.deadChangeCountMax = choices.element(of: [0, 4, 1024])
+    layout.isOrdered = !choices.chance(1, in: 3)
     choices.note("\(layout)")
     self.layout = layout
     index = TreeIndex(rules: rules, layout: layout)
@@ -80,9 +82,13 @@ struct TreeIndexMachine {
     case .compact: try compact(choices)
     case .compactStep: try compactStep(choices)
     case .restart: try restart(choices)
+    case .order: index.order()
     }
     try index.checkInvariants()
     if action != .restart { try index.checkStep(from: before) }
+    var live: Set<[UInt8]> = []
+    index.visitAll(at: current) { key, _ in live.insert(key.array()) }
+    try choices.equal(live, Set(models.filter(\.value.isLive).keys), "the keys that exist")
     if pending == nil { try choices.equal(index.count, expectedCount, "keys in the index") }
   }
 

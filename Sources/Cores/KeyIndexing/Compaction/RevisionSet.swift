@@ -10,9 +10,10 @@ package struct RevisionSet: Equatable, Sendable {
   /// Creates a set from distinct revisions.
   ///
   /// - Complexity: O(*n* log *n*)
-  package init(_ revisions: [Revision] = []) {
+  package init(_ revisions: consuming [Revision] = []) {
+    sorted = revisions
     // The comparison is written out because `<` from another module is not inlined.
-    sorted = revisions.sorted { left, right in
+    sorted.sort { left, right in
       left.main != right.main ? left.main < right.main : left.sub < right.sub
     }
   }

@@ -105,15 +105,34 @@ struct KeyRecords<Value: BitwiseCopyable & Sendable>: Sendable {
   ///
   /// - Complexity: O(*n*)
   mutating func updateAll(_ body: (inout Value) -> Void) {
-    var offset = 0
+    var next = id(from: 0)
+    while let id = next {
+      body(&self[id])
+      next = self.id(after: id)
+    }
+  }
+
+  /// The records of all keys, in order of insertion; it keeps a copy of them while it is used.
+  var ids: some Sequence<RecordID> {
+    sequence(state: id(from: 0)) { next in
+      defer { next = next.flatMap(id(after:)) }
+      return next
+    }
+  }
+
+  /// The next record that is not removed; nil after the last.
+  @inline(__always)
+  func id(after id: RecordID) -> RecordID? { self.id(from: id.offset &+ byteCount(of: id)) }
+
+  /// The first record from an offset on that is not removed; nil if there is none.
+  @inline(__always)
+  func id(from start: Int) -> RecordID? {
+    var offset = start
     while offset < bytes.count {
       let id = RecordID(offset: offset)
-      if !isGone(id) {
-        var value = self[id]
-        body(&value)
-        self[id] = value
-      }
+      guard isGone(id) else { return id }
       offset += byteCount(of: id)
     }
+    return nil
   }
 }

@@ -54,6 +54,7 @@ extension KeyTree {
   ///
   /// - Complexity: O(log *n*)
   func first() -> KeyTreePath {
+    precondition(isOrdered, "a cursor needs an ordered tree")
     var cursor = KeyTreePath()
     descend(&cursor, from: root)
     skipEnds(&cursor)
@@ -64,6 +65,7 @@ extension KeyTree {
   ///
   /// - Complexity: O(log *n*)
   func seek(_ key: RawSpan) -> KeyTreePath {
+    precondition(isOrdered, "a cursor needs an ordered tree")
     var cursor = KeyTreePath()
     var id = root
     while true {

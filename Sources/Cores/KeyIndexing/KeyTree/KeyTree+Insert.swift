@@ -12,18 +12,44 @@ extension KeyTree {
     _ key: RawSpan,
     _ value: @autoclosure () -> Value
   ) -> (record: RecordID, isNew: Bool) {
-    var path = KeyTreePath()
-    var id = root
-    while true {
-      let place = place(of: key, in: id)
-      if place.isFound { return (nodes.record(place.index, of: id), false) }
-      path.append(id, place.index)
-      guard let child = nodes.child(place.index, of: id) else { break }
-      id = child
+    guard isOrdered else {
+      let hash = key.tableHash
+      if let record = find(key, hash) { return (record, false) }
+      let record = records.append(key, value())
+      table?.insert(record.word, hash)
+      return (record, true)
     }
+    var path = KeyTreePath()
+    if let record = search(key, &path) { return (record, false) }
     let record = records.append(key, value())
     link(record, at: path)
     return (record, true)
+  }
+
+  /// Puts the keys into the nodes, if they are not there yet.
+  ///
+  /// - Complexity: O(*n* log *n*) the first time
+  mutating func order() {
+    guard !isOrdered else { return }
+    table = nil
+    for record in records.ids {
+      var path = KeyTreePath()
+      _ = search(records.bytes.rawSpan.extracting(records.keyRange(of: record)), &path)
+      link(record, at: path)
+    }
+  }
+
+  /// Returns the record of a key; if there is none, the path leads to its place in a leaf.
+  @inline(__always)
+  private func search(_ key: RawSpan, _ path: inout KeyTreePath) -> RecordID? {
+    var id = root
+    while true {
+      let place = place(of: key, in: id)
+      if place.isFound { return nodes.record(place.index, of: id) }
+      path.append(id, place.index)
+      guard let child = nodes.child(place.index, of: id) else { return nil }
+      id = child
+    }
   }
 
   /// Inserts a new key at the end of a search path, and splits full nodes on the way up.

@@ -6,6 +6,13 @@ extension KeyTree {
   /// - Throws: ``BrokenInvariant`` for the first violated invariant.
   /// - Complexity: O(*n*)
   func checkInvariants() throws(BrokenInvariant) {
+    guard isOrdered else {
+      for record in records.ids {
+        let found = find(records.bytes.rawSpan.extracting(records.keyRange(of: record)))
+        try BrokenInvariant.unless(found == record, "the table lacks record \(record.word)")
+      }
+      return try ordered.checkInvariants()
+    }
     var walk = Walk()
     try check(root, depth: 0, &walk)
     try BrokenInvariant.unless(

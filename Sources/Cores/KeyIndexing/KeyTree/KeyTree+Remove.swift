@@ -7,6 +7,11 @@ extension KeyTree {
   ///
   /// - Complexity: O(log *n*)
   mutating func remove(_ record: RecordID) {
+    guard isOrdered else {
+      let hash = records.bytes.rawSpan.extracting(records.keyRange(of: record)).tableHash
+      table?.remove(record.word, hash)
+      return records.remove(record)
+    }
     var path = seek(records.bytes.rawSpan.extracting(records.keyRange(of: record)))
     guard let found = path.last, self.record(at: path) == record else { return }
     if let child = nodes.child(Int(found.index), of: found.node) {

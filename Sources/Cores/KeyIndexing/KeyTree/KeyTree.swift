@@ -8,6 +8,9 @@ internal import ByteCoding
 /// Removed keys leave gaps between the records. When the gaps take more than half of the space, the
 /// tree should be rebuilt.
 ///
+/// A tree can begin without order. A hash table then finds its keys, which is three times as fast,
+/// until ``order()`` puts them into the nodes. Only an ordered tree has cursors.
+///
 /// - Invariant: every node except the root has at least a quarter of `capacity` keys.
 ///
 /// > Source: features.md KI-8; upstream `server/storage/mvcc/index.go`, where google/btree of degree
@@ -32,9 +35,15 @@ struct KeyTree<Value: BitwiseCopyable & Sendable>: Sendable {
   var nodes = KeyTreeNodes()
   /// Root node.
   var root: NodeID
+  /// Finds the keys in place of the nodes; nil if the tree is ordered.
+  var table: NumberTable?
 
   /// Creates an empty tree.
-  init(capacity: Int = KeyTreeNodes.capacityMax, deadByteCountMax: Int = 4096) {
+  init(
+    capacity: Int = KeyTreeNodes.capacityMax,
+    deadByteCountMax: Int = 4096,
+    isOrdered: Bool = true
+  ) {
     precondition(
       (3...KeyTreeNodes.capacityMax).contains(capacity),
       "a node cannot hold \(capacity) keys"
@@ -42,6 +51,19 @@ struct KeyTree<Value: BitwiseCopyable & Sendable>: Sendable {
     self.capacity = capacity
     self.deadByteCountMax = deadByteCountMax
     root = nodes.allocate(isLeaf: true)
+    table = isOrdered ? nil : NumberTable()
+  }
+
+  /// Whether the nodes have the keys.
+  var isOrdered: Bool { table == nil }
+
+  /// The same keys with the same record ids, in order.
+  ///
+  /// - Complexity: O(1) if it is ordered, and otherwise O(*n* log *n*)
+  var ordered: KeyTree {
+    var tree = self
+    tree.order()
+    return tree
   }
 
   /// Number of keys in the tree.
@@ -59,7 +81,7 @@ struct KeyTree<Value: BitwiseCopyable & Sendable>: Sendable {
   }
 
   /// Allocated memory in bytes, including unused capacity.
-  var byteCount: Int { nodes.byteCount + records.bytes.capacity }
+  var byteCount: Int { nodes.byteCount + records.bytes.capacity + (table?.byteCount ?? 0) }
 }
 
 // MARK: - Searching
@@ -69,6 +91,7 @@ extension KeyTree {
   ///
   /// - Complexity: O(log *n*)
   func find(_ key: RawSpan) -> RecordID? {
+    guard isOrdered else { return find(key, key.tableHash) }
     var id = root
     while true {
       let place = place(of: key, in: id)
@@ -76,6 +99,14 @@ extension KeyTree {
       guard let child = nodes.child(place.index, of: id) else { return nil }
       id = child
     }
+  }
+
+  /// Record of a key in the hash table.
+  @inline(__always)
+  func find(_ key: RawSpan, _ hash: UInt64) -> RecordID? {
+    table?.find(hash) { word in
+      key.isEqual(to: records.bytes.rawSpan.extracting(records.keyRange(of: RecordID(word: word))))
+    }.map(RecordID.init(word:))
   }
 
   /// Returns the position of a key in a node, or where it would be inserted.
@@ -103,19 +134,29 @@ extension KeyTree {
     records.deadByteCount > max(records.bytes.count / 2, deadByteCountMax)
   }
 
-  /// Copies all keys into new arrays without gaps, in key order.
+  /// Copies all keys into new arrays without gaps; in key order if the tree has one.
   ///
   /// All record ids change.
   ///
   /// - Complexity: O(*n* log *n*)
   mutating func rebuild() {
-    var fresh = KeyTree(capacity: capacity, deadByteCountMax: deadByteCountMax)
+    var fresh = KeyTree(
+      capacity: capacity,
+      deadByteCountMax: deadByteCountMax,
+      isOrdered: isOrdered
+    )
     fresh.records.reserveCapacity(records.bytes.count - records.deadByteCount)
-    var cursor = first()
-    while let record = record(at: cursor) {
+    func copy(_ record: RecordID) {
       let key = records.bytes.rawSpan.extracting(records.keyRange(of: record))
       _ = fresh.insert(key, records[record])
-      advance(&cursor)
+    }
+    if isOrdered {
+      visit(from: first(), to: KeyTreePath()) { record in
+        copy(record)
+        return true
+      }
+    } else {
+      records.ids.forEach(copy)
     }
     self = fresh
   }

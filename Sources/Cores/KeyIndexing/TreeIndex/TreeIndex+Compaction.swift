@@ -16,7 +16,8 @@ extension TreeIndex {
 
   /// Runs one step of a compaction, so that writes do not wait for all of it.
   ///
-  /// Between the steps, the index accepts writes, and reads from the compact revision on.
+  /// Between the steps, the index accepts writes, and reads from the compact revision on. An index
+  /// without order needs only one step.
   ///
   /// - Parameters:
   ///   - main: The compact revision.
@@ -33,18 +34,21 @@ extension TreeIndex {
   ) -> [UInt8]? {
     precondition(keyCountMax > 0, "a step cannot have \(keyCountMax) keys")
     var emptied: [RecordID] = []
-    var cursor = tree.seek(key.rawSpan)
-    var keyCount = 0
-    while keyCount < keyCountMax, let record = tree.record(at: cursor) {
+    var cursor = isOrdered ? tree.seek(key.rawSpan) : KeyTreePath()
+    var next = isOrdered ? tree.record(at: cursor) : tree.records.id(from: 0)
+    var restCount = isOrdered ? keyCountMax : tree.count
+    if !isOrdered { available.reserveCapacity(tree.count) }
+    while restCount > 0, let record = next {
       if let revision = compact(record, at: main, &emptied) { available.append(revision) }
-      tree.advance(&cursor)
-      keyCount += 1
+      if isOrdered { tree.advance(&cursor) }
+      next = isOrdered ? tree.record(at: cursor) : tree.records.id(after: record)
+      restCount -= 1
     }
-    let next = tree.record(at: cursor).map { tree.key(of: $0) }
+    let nextKey = next.map { tree.key(of: $0) }
     emptied.forEach { tree.remove($0) }
     if tree.isSparse { tree.rebuild() }
     if isSparse { rebuildChanges() }
-    return next
+    return nextKey
   }
 
   private mutating func compact(
@@ -76,14 +80,13 @@ extension TreeIndex {
   /// > Source: formats.md §8.2; upstream `treeIndex.Keep`.
   package func keep(at main: Int64) -> RevisionSet { RevisionSet(unsortedKeep(at: main)) }
 
-  /// The revisions of ``keep(at:)``, in the order of their keys.
+  /// The revisions of ``keep(at:)``, in no order.
   package func unsortedKeep(at main: Int64) -> [Revision] {
     var kept: [Revision] = []
-    tree.visit(from: tree.first(), to: KeyTreePath()) { record in
+    for record in tree.records.ids {
       let entry = tree[record]
       let revision = withChanges(of: entry) { entry.summary.keep(at: main, in: $0) }
       if let revision { kept.append(revision) }
-      return true
     }
     return kept
   }

@@ -21,6 +21,16 @@ extension TreeIndex {
     }
   }
 
+  /// Visits all keys that existed at a main revision, in no order.
+  ///
+  /// - Complexity: O(*n*)
+  package func visitAll(at main: Int64, _ body: (RawSpan, IndexedState) -> Void) {
+    for record in tree.records.ids {
+      guard let state = state(of: record, at: main) else { continue }
+      body(tree.records.bytes.rawSpan.extracting(tree.records.keyRange(of: record)), state)
+    }
+  }
+
   /// The keys in an interval that existed at a main revision, each with its revision then.
   ///
   /// > Source: upstream `treeIndex.Range`.
@@ -80,6 +90,7 @@ extension TreeIndex {
     }
     let (first, end) = interval.bounds
     if let end, !first.lexicographicallyPrecedes(end) { return }
+    let tree = tree.ordered
     let stop = end.map { tree.seek($0.rawSpan) } ?? KeyTreePath()
     tree.visit(from: tree.seek(first.rawSpan), to: stop, body)
   }

@@ -9,6 +9,8 @@ package struct IndexLayout: Hashable, Sendable {
   package var deadByteCountMax = 4096
   /// Unused changes that may stay, however few are left.
   package var deadChangeCountMax = 1024
+  /// Whether the keys are in order from the start, or only after ``TreeIndex/order()``.
+  package var isOrdered = true
 
   /// Creates the layout for millions of keys.
   package init() {}
@@ -38,7 +40,11 @@ package struct TreeIndex: Sendable {
   package init(rules: KeyIndexRules = .latest, layout: IndexLayout = IndexLayout()) {
     self.rules = rules
     self.layout = layout
-    tree = KeyTree(capacity: layout.nodeCapacity, deadByteCountMax: layout.deadByteCountMax)
+    tree = KeyTree(
+      capacity: layout.nodeCapacity,
+      deadByteCountMax: layout.deadByteCountMax,
+      isOrdered: layout.isOrdered
+    )
   }
 
   /// Number of keys, including deleted keys that are not yet compacted.
@@ -50,7 +56,16 @@ package struct TreeIndex: Sendable {
   /// Reserves memory for some keys of ordinary length; what is not used is never touched.
   package mutating func reserveCapacity(keyCount: Int) {
     tree.records.reserveCapacity(keyCount * (MemoryLayout<IndexEntry>.stride + 128))
+    tree.table?.reserveCapacity(keyCount)
   }
+
+  /// Whether the keys are kept in order; if not, each read of a range sorts them all.
+  package var isOrdered: Bool { tree.isOrdered }
+
+  /// Keeps the keys in order from now on, which makes ranges fast and single keys slower.
+  ///
+  /// - Complexity: O(*n* log *n*) the first time
+  package mutating func order() { tree.order() }
 }
 
 // MARK: - Writing
@@ -216,17 +231,10 @@ extension TreeIndex: Equatable {
   /// - Complexity: O(*n*)
   package static func == (left: TreeIndex, right: TreeIndex) -> Bool {
     guard left.count == right.count else { return false }
-    var (one, other) = (left.tree.first(), right.tree.first())
-    while let record = left.tree.record(at: one), let otherRecord = right.tree.record(at: other) {
-      let (key, otherKey) = (left.tree.key(of: record), right.tree.key(of: otherRecord))
-      let index = left.keyIndex(of: record, key: key)
-      guard index.hasSameHistory(as: right.keyIndex(of: otherRecord, key: otherKey)) else {
-        return false
-      }
-      left.tree.advance(&one)
-      right.tree.advance(&other)
+    return left.tree.records.ids.allSatisfy { record in
+      let key = left.tree.key(of: record)
+      return right.keyIndex(key).map(left.keyIndex(of: record, key: key).hasSameHistory) ?? false
     }
-    return true
   }
 }
 
@@ -238,8 +246,7 @@ extension TreeIndex {
   package func checkInvariants() throws(BrokenInvariant) {
     try tree.checkInvariants()
     var blocks: [Range<Int>] = []
-    var cursor = tree.first()
-    while let record = tree.record(at: cursor) {
+    for record in tree.records.ids {
       let entry = tree[record]
       if entry.count > 1 {
         blocks.append(entry.offset(upTo: IndexEntry.capacity(entry.count)))
@@ -250,7 +257,6 @@ extension TreeIndex {
         )
       }
       try keyIndex(of: record, key: tree.key(of: record)).checkInvariants()
-      tree.advance(&cursor)
     }
     blocks.sort { $0.lowerBound < $1.lowerBound }
     for (block, next) in zip(blocks, blocks.dropFirst()) {
@@ -271,13 +277,11 @@ extension TreeIndex {
   /// - Throws: ``BrokenInvariant`` for the first violated invariant.
   /// - Complexity: O(*n* log *n*)
   package func checkStep(from earlier: TreeIndex) throws(BrokenInvariant) {
-    var cursor = tree.first()
-    while let record = tree.record(at: cursor) {
+    for record in tree.records.ids {
       let key = tree.key(of: record)
       if let before = earlier.keyIndex(key) {
         try keyIndex(of: record, key: key).checkStep(from: before)
       }
-      tree.advance(&cursor)
     }
   }
 }

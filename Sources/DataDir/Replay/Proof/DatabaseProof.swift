@@ -269,10 +269,7 @@ extension StateMachine {
   /// Number of keys that exist.
   fileprivate var keyCount: Int {
     var count = 0
-    store.index.visit(.all, at: revision) { _, _ in
-      count += 1
-      return true
-    }
+    store.index.visitAll(at: revision) { _, _ in count += 1 }
     return count
   }
 }

@@ -19,7 +19,7 @@ extension Compare {
       var isMet: Bool?
       var count = 0
       defer { view.store.counts.readCost += count }
-      view.store.index.visit(interval, at: try view.mainRevision(0)) { _, state in
+      view.store.index(for: interval).visit(interval, at: try view.mainRevision(0)) { _, state in
         count += 1
         isMet = holds(number(of: state))
         return isMet == true

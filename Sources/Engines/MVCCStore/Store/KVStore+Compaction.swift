@@ -87,6 +87,9 @@ extension KVStore {
     guard var job = compactions.first else { return false }
     switch job.phase {
     case .index(let key, var available):
+      // The job must not keep a second reference to the array while it grows.
+      job.phase = .index(from: key, available: [])
+      compactions[0] = job
       let next = index.compact(
         at: job.revision,
         from: key,
@@ -97,7 +100,7 @@ extension KVStore {
         job.phase = .index(from: next, available: available)
       } else {
         let first = RevisionKey(revision: Revision(main: 0)).encoded
-        job.phase = .rows(from: first, available: RevisionSet(available))
+        job.phase = .rows(from: first, available: RevisionSet(consume available))
       }
       compactions[0] = job
       return true

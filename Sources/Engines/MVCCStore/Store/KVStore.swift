@@ -89,7 +89,10 @@ package final class KVStore {
     self.consistentIndex = consistentIndex
     self.leases = leases
     self.storage = storage
-    index = TreeIndex(rules: rules.index)
+    var layout = IndexLayout()
+    // A replay has no readers, and most logs never ask for a range.
+    layout.isOrdered = storage == nil
+    index = TreeIndex(rules: rules.index, layout: layout)
     marks = CompactionMarks()
     try createBuckets()
     try restore(chunkRowCount: restoreChunkRowCount)
@@ -110,6 +113,13 @@ package final class KVStore {
 
   /// Reserves memory in the index for a number of keys.
   package func reserveCapacity(keyCount: Int) { index.reserveCapacity(keyCount: keyCount) }
+
+  /// Returns the index, with its keys in order if an interval needs that.
+  func index(for interval: KeyInterval) -> TreeIndex {
+    if case .key = interval { return index }
+    if !index.isOrdered { index.order() }
+    return index
+  }
 
   // MARK: - Errors
 

@@ -75,7 +75,7 @@ package struct ReadView {
   ) throws(KVError) -> RangeResult {
     let main = try mainRevision(options.revision)
     if options.countOnly {
-      let count = store.index.countRevisions(interval, at: main)
+      let count = store.index(for: interval).countRevisions(interval, at: main)
       return RangeResult(pairs: [], count: count, revision: revision)
     }
     if let storage = store.storage { return try range(interval, at: main, options.limit, storage) }
@@ -106,7 +106,7 @@ package struct ReadView {
     var pairs: [KeyValue] = []
     var count = 0
     var failure: KVError?
-    store.index.visit(interval, at: main) { key, state in
+    store.index(for: interval).visit(interval, at: main) { key, state in
       count += 1
       guard limit <= 0 || count <= limit else { return true }
       do throws(KVError) {

@@ -117,7 +117,7 @@ extension WriteTransaction {
       try delete(key)
       return (1, revision)
     }
-    let keys = store.index.range(interval, at: revision)
+    let keys = store.index(for: interval).range(interval, at: revision)
     for (key, _) in keys { try delete(key) }
     return (Int64(keys.count), revision)
   }
