@@ -1,6 +1,7 @@
 internal import SystemIO
 
 ThisProcess.ignoreClosedPipes()
+ThisProcess.returnLargeBlocks()
 let output = Output()
 var launch = Launch(.assay, output, setCrashMessage: ThisProcess.endTraps)
 var exitStatus = launch.run(ThisProcess.arguments)

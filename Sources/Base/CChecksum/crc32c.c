@@ -40,11 +40,26 @@ static uint32_t multiply(uint32_t a, uint32_t b) {
   return product;
 }
 
+#if defined(__x86_64__)
+#include <immintrin.h>
+static int has_carryless;
+
+// The same by instructions: the CRC instruction reduces the half with x^63 to x^32.
+__attribute__((target("sse4.2,pclmul"))) static uint32_t multiply_hardware(uint32_t a, uint32_t b) {
+  __m128i wide = _mm_clmulepi64_si128(_mm_cvtsi32_si128((int)a), _mm_cvtsi32_si128((int)b), 0);
+  uint64_t product = (uint64_t)_mm_cvtsi128_si64(wide) << 1;
+  return _mm_crc32_u32(0, (uint32_t)product) ^ (uint32_t)(product >> 32);
+}
+#define MULTIPLY(a, b) (has_carryless ? multiply_hardware(a, b) : multiply(a, b))
+#else
+#define MULTIPLY(a, b) multiply(a, b)
+#endif
+
 // Returns crc * x^(8 * byte_count), which is the register after byte_count more zero bytes.
 static uint32_t advance(uint32_t crc, uint64_t byte_count) {
   uint32_t exponent = (uint32_t)((byte_count % ORDER) * 8 % ORDER);
   for (int digit = 0; exponent != 0; digit++, exponent >>= 8) {
-    if ((exponent & 255) != 0) crc = multiply(crc, powers[digit][exponent & 255]);
+    if ((exponent & 255) != 0) crc = MULTIPLY(crc, powers[digit][exponent & 255]);
   }
   return crc;
 }
@@ -171,6 +186,9 @@ __attribute__((constructor)) static void fill_tables(void) {
   }
 #if defined(HAS_INSTRUCTION)
   has_instruction = instruction_is_here();
+#if defined(__x86_64__)
+  has_carryless = has_instruction && __builtin_cpu_supports("pclmul");
+#endif
   fill_shift(long_shift, LONG_LANE);
   fill_shift(short_shift, SHORT_LANE);
 #endif

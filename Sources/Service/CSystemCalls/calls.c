@@ -1,6 +1,7 @@
 // What Swift cannot do: fork, and handle a trap. The C library has the header's other functions.
 #include "CSystemCalls.h"
 
+#include <malloc.h>
 #include <pthread.h>
 #include <signal.h>
 #include <string.h>
@@ -18,6 +19,14 @@ int is_mount_point(const char *path) {
   uint64_t status[32] = {0};
   return syscall(SYS_statx, at_current_directory, path, 0, 0, status) == 0 &&
          (status[1] & statx_attr_mount_root) != 0;
+}
+
+void return_large_blocks(int byte_count) {
+#ifdef M_MMAP_THRESHOLD
+  mallopt(M_MMAP_THRESHOLD, byte_count);
+  // That fixes the other threshold, too. At its default, each smaller buffer would be paged in anew.
+  mallopt(M_TRIM_THRESHOLD, 4 * byte_count);
+#endif
 }
 
 int start_child(char *const *words, const int *streams, int is_bound, int has_group) {

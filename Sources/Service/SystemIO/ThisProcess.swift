@@ -159,6 +159,14 @@ package enum ThisProcess {
     _ = unsafe execv(path, CommandLine.unsafeArgv)
   }
 
+  /// Lets the memory of large arrays go back to the system when they are freed.
+  ///
+  /// By default, the C library keeps freed blocks of up to 32 MB for each thread. The steps of a
+  /// repair then need a quarter more memory than the largest of them uses.
+  ///
+  /// > Source: `mallopt(3)`, `M_MMAP_THRESHOLD`.
+  package static func returnLargeBlocks() { return_large_blocks(2 << 20) }
+
   /// Returns a random seed from the operating system.
   package static func randomSeed() -> UInt64 { UInt64.random(in: .min ... .max) }
 

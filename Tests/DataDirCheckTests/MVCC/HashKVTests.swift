@@ -19,11 +19,13 @@ private struct NaiveHashKV {
     var revisions: [Revision] = []
   }
 
+  enum Rules { case old, new }
+
   let rows: [HistoryRow]
   let compactRevision: Int64
   let revision: Int64
 
-  func value(_ rules: HashKV.Rules) -> UInt32 {
+  func value(_ rules: Rules) -> UInt32 {
     let kept = kept(rules)
     var bytes = Array("key".utf8)
     for row in rows where row.at.revision.main <= revision {
@@ -36,7 +38,7 @@ private struct NaiveHashKV {
   }
 
   /// The revisions that the index keeps at the current revision.
-  private func kept(_ rules: HashKV.Rules) -> Set<Revision> {
+  private func kept(_ rules: Rules) -> Set<Revision> {
     var kept: Set<Revision> = []
     for key in Set(rows.map(\.key)) {
       let generations = generations(of: key)
@@ -91,10 +93,7 @@ struct HashKVTests {
     var walk = try #require(BoltWalk(database, options: .all))
     try walk.run(SerialRunner(), progress: SilentProgress())
     let rows = try #require(walk.rows)
-    let revision = walk.facts.revision
-    return (
-      rows.hashKV(revision: revision, rules: .old), rows.hashKV(revision: revision, rules: .new)
-    )
+    return rows.hashKV
   }
 
   private static func naive(_ history: StoreHistory) -> NaiveHashKV {

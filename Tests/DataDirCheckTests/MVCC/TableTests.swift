@@ -39,7 +39,7 @@ struct KeyTableTests {
       lease: 0,
       ordinal: 0,
       isDeleted: false,
-      tombstoneMain: 0
+      hasTombstone: false
     )
   }
 }

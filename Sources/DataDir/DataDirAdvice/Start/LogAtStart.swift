@@ -39,13 +39,8 @@ struct LogAtStart: Equatable, Sendable {
     var chain = ServerChain()
     for (place, trace) in traces.enumerated() {
       try chain.enter(trace, release)
-      for event in trace.events {
-        switch event {
-        case .snapshot(let snapshot, _): snapshots.append(snapshot)
-        case .state(let state, _): commit = state.commit
-        case .entries, .metadata, .damage, .defect: continue
-        }
-      }
+      for case .snapshot(let snapshot) in trace.events { snapshots.append(snapshot) }
+      commit = trace.state?.commit ?? commit
       guard let fault = trace.fault else { continue }
       // A record of an unknown type ends the search without an error; the error comes later, when
       // the entries are read.
@@ -80,6 +75,7 @@ struct LogAtStart: Equatable, Sendable {
     for (place, trace) in traces.enumerated().dropFirst(first) {
       try chain.enter(trace, release)
       for event in trace.events { try take(event, release) }
+      state = trace.state ?? state
       guard let fault = trace.fault else { continue }
       let isLast = place == traces.count - 1
       switch fault.reading(release, isLast: isLast) {
@@ -107,23 +103,22 @@ struct LogAtStart: Equatable, Sendable {
     }
   }
 
-  private mutating func take(_ event: LogEvent, _ release: StartRelease) throws(StartEnd) {
+  private mutating func take(_ event: SegmentTrace.Event, _ release: StartRelease) throws(StartEnd)
+  {
     switch event {
-    case .entries(let run):
-      guard run.lastIndex > start.index else { return }
-      let before = max(run.firstIndex, start.index + 1) - start.index - 1
+    case .entries(let first, let last):
+      guard last > start.index else { return }
+      let before = max(first, start.index + 1) - start.index - 1
       guard before <= entryCount else { throw .refuses("wal: slice bounds out of range") }
-      entryCount = run.lastIndex - start.index
-    case .state(let state, _): self.state = state
-    case .metadata(let bytes, _):
+      entryCount = last - start.index
+    case .metadata(let bytes):
       guard metadata == nil || metadata == bytes else {
         throw .refuses("wal: conflicting metadata found")
       }
       metadata = bytes
-    case .snapshot(let snapshot, _):
+    case .snapshot(let snapshot):
       guard snapshot.index == start.index, snapshot.term != start.term else { return }
       throw .refuses("wal: snapshot mismatch")
-    case .damage, .defect: return
     }
   }
 }

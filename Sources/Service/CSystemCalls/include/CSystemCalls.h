@@ -61,6 +61,9 @@ unsigned long getauxval(unsigned long type);
 /// With `has_group`, it gets a process group of its own, and then cannot read the terminal.
 int start_child(char *const *words, const int *streams, int is_bound, int has_group);
 
+/// Lets `free` give each block of some size back to the system at once.
+void return_large_blocks(int byte_count);
+
 /// Sets what is printed if the calling thread traps or crashes; an empty text for nothing.
 void print_at_trap(const char *text);
 

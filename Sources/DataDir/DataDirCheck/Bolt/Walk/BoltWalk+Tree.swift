@@ -38,10 +38,10 @@ extension BoltWalk {
     _ runner: some WorkRunner,
     _ progress: some ProgressSink
   ) throws(FileError) -> BucketWalk {
-    let found = try bucket.root == 0 ? walkInline(bucket) : walkTree(bucket, runner, progress)
+    var found = try bucket.root == 0 ? walkInline(bucket) : walkTree(bucket, runner, progress)
     if bucket.depth >= 0 { bucketCount += 1 }
-    if let audit = found.audit {
-      (rows, rowSums, rowContents) = (audit, found.rowSums, found.rowContents)
+    if let audit = found.audit.take() {
+      (rows, rowSums, rowContents) = (AuditedRows(audit), found.rowSums, found.rowContents)
     }
     if bucket.depth == 0, bucket.path == Self.rowBucket { noteRevision(found.lastKey) }
     if bucket.depth == 0, options.copiesPairs, bucket.path != Self.rowBucket {
@@ -146,10 +146,23 @@ extension BoltWalk {
       separators: scan.separators
     )
     try reader.readAll(scan.leaves, runner, progress) { leaves in
+      if found.sum.pairCount == 0 { reserve(for: scan.leaves.count, like: leaves, in: &found) }
       take(leaves, into: &found)
       return found.isLevel || isCareful
     }
     return found
+  }
+
+  /// Reserves memory for the rows of all leaves, if they are about as full as the first ones.
+  private func reserve(for leafCount: Int, like first: LeafResult, in found: inout BucketWalk) {
+    func estimate(_ count: Int) -> Int {
+      // The first leaves of a damaged file can be unlike all others.
+      min(count * (leafCount / max(first.extents.count, 1) + 1) * 5 / 4, database.byteCount / 64)
+    }
+    let rowCount = estimate(first.batch.rows.count)
+    found.audit?.reserveCapacity(rowCount: rowCount, keyByteCount: estimate(first.batch.keys.count))
+    found.rowContents?.reserveCapacity(rowCount)
+    if options.rowFacts == .sums { found.rowSums.reserveCapacity(rowCount) }
   }
 
   /// Adds the leaves of one batch, in tree order.

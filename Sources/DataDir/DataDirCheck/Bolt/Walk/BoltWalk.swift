@@ -31,7 +31,7 @@ package struct BoltWalk {
   /// Number of buckets that were walked, inner ones included.
   var bucketCount = 0
   /// Result of checking the rows; nil if not requested, or without bucket `key`.
-  package internal(set) var rows: RowAudit?
+  package internal(set) var rows: AuditedRows?
   /// Checksums of all rows in revision order, if requested.
   package internal(set) var rowSums: [RowSum] = []
   /// Contents of all rows in revision order, if requested and if their leaves have no finding.
@@ -123,16 +123,14 @@ package struct BoltWalk {
     facts.isWhole = isWhole
   }
 
-  /// Completes the check of the rows, and adds its facts.
+  /// Adds the facts about the rows.
   private mutating func finishRows() {
-    rows?.finish()
     facts.finishedCompactRevision = compactionMark("finishedCompactRev")
     facts.scheduledCompactRevision = compactionMark("scheduledCompactRev")
     guard let rows else { return }
     facts.rowCount = rows.rowCount
     facts.lastRowRevision = rows.lastRevision?.main
-    let compacted = rows.isBoundaryKnown ? rows.boundary : 0
-    facts.revision = max(rows.lastRevision?.main ?? 0, compacted, 1)
+    facts.revision = rows.revision
     facts.keyCount = rows.keyCount
     facts.leaseReferences = rows.leaseReferences
   }

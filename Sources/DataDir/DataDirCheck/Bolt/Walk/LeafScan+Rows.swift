@@ -57,8 +57,7 @@ extension LeafScan {
         keyHash: key.tableHash,
         valueByteCount: view.value.count,
         byteCount: range.count,
-        crc: hasRowChecksum || wants.contains(.rowChecksums)
-          ? CRC32C.checksum(bytes.extracting(range)) : 0,
+        crc: hasRowChecksum ? CRC32C.checksum(bytes.extracting(range)) : 0,
         valueCRC: wants.contains(.valueChecksums)
           ? CRC32C.checksum(value.extracting(view.value)) : 0,
         page: page,

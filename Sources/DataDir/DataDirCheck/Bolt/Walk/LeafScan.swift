@@ -74,8 +74,8 @@ struct LeafScan {
       checkOrder(key, bytes.extracting(previous), item: item, ref)
       previous = element.key
       let end = element.isBucket ? element.key.upperBound : element.value.upperBound
-      sum.add(element.key.lowerBound..<end, bytes)
-      take(element, item: item, bytes, hasRowChecksums: hasRowChecksums)
+      let crc = take(element, item: item, bytes, hasRowChecksums: hasRowChecksums)
+      sum.add(element.key.lowerBound..<end, bytes, crc: crc)
     }
     if count > 0, !separators.isBelow(bytes.extracting(previous), ref.upper) {
       add(
@@ -90,13 +90,13 @@ struct LeafScan {
     append(sum, isContinued: before != nil, hasRowChecksums: hasRowChecksums)
   }
 
-  /// Reads one element, as requested.
+  /// Reads one element, as requested; returns the checksum of its pair if that was computed.
   private mutating func take(
     _ element: LeafElement,
     item: Int,
     _ bytes: RawSpan,
     hasRowChecksums: Bool
-  ) {
+  ) -> UInt32? {
     result.pairCount += 1
     if element.isBucket {
       result.subBuckets.append(
@@ -108,12 +108,17 @@ struct LeafScan {
         )
       )
     } else if wants.contains(.rows) {
-      takeRow(element, item: item, bytes, hasRowChecksum: hasRowChecksums)
+      let (count, hasCRC) = (
+        result.batch.rows.count, hasRowChecksums || wants.contains(.rowChecksums)
+      )
+      takeRow(element, item: item, bytes, hasRowChecksum: hasCRC)
+      if hasCRC, result.batch.rows.count > count { return result.batch.rows[count].crc }
     } else if wants.contains(.pairs) {
       result.pairs.append(
         BucketPair(key: bytes.array(element.key), value: bytes.array(element.value), page: page)
       )
     }
+    return nil
   }
 
   /// Whether the page's first row is one that needs its own checksum.
@@ -173,10 +178,16 @@ struct PageSum {
     self.crc = crc
   }
 
-  /// Adds the bytes of a range.
-  mutating func add(_ range: Range<Int>, _ bytes: RawSpan) {
+  /// From this size on, to combine two checksums is faster than to read the bytes again.
+  private static let combinedByteCountMin = 512
+
+  /// Adds the bytes of a range, whose own checksum may be known.
+  mutating func add(_ range: Range<Int>, _ bytes: RawSpan, crc known: UInt32?) {
     byteCount += range.count
-    if waiting.upperBound == range.lowerBound {
+    if let known, range.count >= Self.combinedByteCountMin {
+      if !waiting.isEmpty { flush(bytes) }
+      crc = CRC32C.combine(crc, known, secondByteCount: range.count)
+    } else if waiting.upperBound == range.lowerBound {
       waiting = waiting.lowerBound..<range.upperBound
     } else {
       flush(bytes)

@@ -14,11 +14,11 @@ package struct KeyState: Sendable {
   /// Lease of the last row.
   package var lease: Int64
   /// Position of the last row in the bucket, counted from zero.
-  package var ordinal: Int
+  package var ordinal: UInt32
   /// Whether the last row is a tombstone.
   package var isDeleted: Bool
-  /// Main revision of the last tombstone; 0 without one.
-  package var tombstoneMain: Int64
+  /// Whether it has a tombstone at the main revision of its last row.
+  package var hasTombstone: Bool
 
   /// The last row's revision.
   package var revision: Revision { Revision(main: main, sub: sub) }
@@ -26,62 +26,57 @@ package struct KeyState: Sendable {
 
 /// A hash table of user keys with their states, numbered in the order in which they were added.
 ///
-/// It uses open addressing in a few arrays, so that keys need no objects of their own.
+/// It uses a few arrays, so that keys need no objects of their own.
 package struct KeyTable: Sendable {
-  private var slots: [UInt32]
-  private var hashes: [UInt64] = []
-  private var ranges: [Range<Int>] = []
+  private var numbers = NumberTable()
+  /// Where each key ends in the arena.
+  private var ends: [Int] = []
   private var arena: [UInt8] = []
   /// State of each key, by number.
   package var states: [KeyState] = []
 
   /// Creates an empty table.
-  package init() { slots = [UInt32](repeating: 0, count: 1 << 10) }
+  package init() {}
 
   /// Number of keys.
-  package var count: Int { ranges.count }
+  package var count: Int { ends.count }
 
   /// The bytes of a key.
-  package func key(_ number: Int) -> [UInt8] { Array(arena[ranges[number]]) }
+  package func key(_ number: Int) -> [UInt8] { Array(arena[range(number)]) }
 
   /// Finds a key's number; nil if the table does not have the key.
   ///
   /// - Complexity: O(1) expected; the hash has a random seed for each process
   package func number(of key: RawSpan, hash: UInt64) -> Int? {
-    let mask = slots.count &- 1
-    var slot = Int(truncatingIfNeeded: hash) & mask
-    while slots[slot] != 0 {
-      let number = Int(slots[slot]) &- 1
-      if hashes[number] == hash, arena.rawSpan.extracting(ranges[number]).isEqual(to: key) {
-        return number
-      }
-      slot = (slot &+ 1) & mask
-    }
-    return nil
+    numbers.find(hash) { arena.rawSpan.extracting(range(Int($0))).isEqual(to: key) }.map(Int.init)
   }
+
+  /// The state of a key; nil if the table does not have the key.
+  func state(of key: [UInt8]) -> KeyState? {
+    number(of: key.rawSpan, hash: key.rawSpan.tableHash).map { states[$0] }
+  }
+
+  /// Starts to load the place of a key into the processor's cache.
+  func prefetch(_ hash: UInt64) { numbers.prefetch(hash) }
 
   /// Adds a key that is not in the table, with its first state.
   ///
   /// - Complexity: O(1) amortized
   package mutating func insert(_ key: RawSpan, hash: UInt64, state: KeyState) {
-    if count * 4 >= slots.count * 3 { grow() }
-    let start = arena.count
+    numbers.insert(UInt32(count), hash)
     arena.append(key)
-    ranges.append(start..<arena.count)
-    hashes.append(hash)
+    ends.append(arena.count)
     states.append(state)
-    place(count - 1)
   }
 
-  private mutating func grow() {
-    slots = [UInt32](repeating: 0, count: slots.count * 2)
-    for number in 0..<count { place(number) }
+  /// Reserves memory for some keys and all their bytes; what is not used is never touched.
+  mutating func reserveCapacity(_ keyCount: Int, keyByteCount: Int) {
+    ends.reserveCapacity(keyCount)
+    states.reserveCapacity(keyCount)
+    arena.reserveCapacity(keyByteCount)
   }
 
-  private mutating func place(_ number: Int) {
-    let mask = slots.count &- 1
-    var slot = Int(truncatingIfNeeded: hashes[number]) & mask
-    while slots[slot] != 0 { slot = (slot &+ 1) & mask }
-    slots[slot] = UInt32(number + 1)
+  private func range(_ number: Int) -> Range<Int> {
+    (number == 0 ? 0 : ends[number - 1])..<ends[number]
   }
 }

@@ -12,12 +12,8 @@ extension MVCCCheck {
   ///
   /// > Source: upstream `etcdutl/snapshot/v3_snapshot.go`, `modifyLatestRevision`.
   func isBumped(to scheduled: Int64, below finished: Int64) -> Bool {
-    let key: [UInt8] = []
-    guard finished > scheduled,
-      let bump = rows.table.number(of: key.rawSpan, hash: key.rawSpan.tableHash)
-    else { return false }
-    return rows.table.states[bump].main == scheduled
-      && !rows.table.states.contains { $0.main > scheduled && $0.main <= finished }
+    guard finished > scheduled, let bump = rows.bump else { return false }
+    return bump.revision == scheduled && bump.next > finished
   }
 
   /// M7: whether the higher of two compaction marks is damaged.
@@ -34,7 +30,7 @@ extension MVCCCheck {
     else { return false }
     let asked = wal.compactions.map(\.revision)
     return !asked.contains(scheduled)
-      && (asked.contains(finished) || rows.rowCount > rows.table.states.count { !$0.isDeleted } + 1)
+      && (asked.contains(finished) || rows.rowCount > rows.putKeyCount + 1)
   }
 
   /// M10: the database has reached the revisions at which Kubernetes compacts.
@@ -46,9 +42,7 @@ extension MVCCCheck {
   ///
   /// > Source: Kubernetes, `apiserver/pkg/storage/etcd3/compact.go`.
   mutating func checkCompactions() {
-    let key = Array("compact_rev_key".utf8)
-    guard let wal, let applied = backend.consistentIndex, backend.isWhole,
-      rows.table.number(of: key.rawSpan, hash: key.rawSpan.tableHash) != nil
+    guard let wal, let applied = backend.consistentIndex, backend.isWhole, rows.hasCompactRevKey
     else { return }
     let last = Array(wal.compactions.filter { $0.index <= applied }.suffix(2))
     guard last.count == 2, last[0].revision > backend.revision, last[1].revision > last[0].revision

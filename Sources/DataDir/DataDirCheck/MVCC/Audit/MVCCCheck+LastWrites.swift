@@ -25,11 +25,10 @@ extension MVCCCheck {
     for put in wal.recentPuts where put.index >= firstIndex && isCertain(put, wal) {
       let lowest = last - Int64(clamping: wal.mutationCount - put.mutationCount)
       guard lowest > rows.boundary, lowest > oldest else { continue }
-      let number = rows.table.number(of: put.key.rawSpan, hash: put.key.rawSpan.tableHash)
-      let isThere = number.map {
-        rows.recent.holdsPut(of: $0, valueByteCount: put.valueByteCount, from: lowest)
+      let key = put.key.rawSpan.tableHash
+      if !rows.recent.holdsPut(of: key, valueByteCount: put.valueByteCount, from: lowest) {
+        missing.append((put, lowest))
       }
-      if isThere != true { missing.append((put, lowest)) }
     }
     guard let first = missing.last else { return }
     let others = missing.count > 1 ? " and \(missing.count - 1) more" : ""

@@ -21,12 +21,12 @@ package struct MVCCResult: Sendable {
 /// Checks the rows against bucket `meta` and the log (M7, M9, M10 and a part of B8).
 package struct MVCCCheck {
   let backend: BackendFacts
-  let rows: RowAudit
+  let rows: AuditedRows
   let wal: WALReport?
   var result = MVCCResult()
 
   /// Prepares the checks.
-  package init(backend: BackendFacts, rows: RowAudit, wal: WALReport?) {
+  package init(backend: BackendFacts, rows: AuditedRows, wal: WALReport?) {
     self.backend = backend
     self.rows = rows
     self.wal = wal
@@ -34,7 +34,7 @@ package struct MVCCCheck {
 
   /// Runs every check.
   package consuming func run() -> MVCCResult {
-    result.findings = rows.collector.findings
+    result.findings = rows.findings
     if rows.isBoundaryKnown {
       result.compactRevision = rows.boundary > 0 ? rows.boundary : nil
     } else {
@@ -124,8 +124,7 @@ package struct MVCCCheck {
 
   /// M9: HashKV is the same by the old and the new rules.
   private mutating func checkHash() {
-    let old = rows.hashKV(revision: backend.revision, rules: .old)
-    let new = rows.hashKV(revision: backend.revision, rules: .new)
+    let (old, new) = rows.hashKV
     result.hashKV = (backend.schemaVersion?.minor ?? 5) >= 6 ? new : old
     guard old != new else { return }
     add(

@@ -5,7 +5,7 @@ package struct RecentRows: Sendable {
 
   private struct Row: Sendable {
     var main: Int64
-    var keyNumber: Int
+    var keyHash: UInt64
     var valueByteCount: Int
     var isTombstone: Bool
   }
@@ -19,10 +19,10 @@ package struct RecentRows: Sendable {
   /// Adds the next row in revision order.
   ///
   /// - Complexity: O(1)
-  mutating func append(main: Int64, keyNumber: Int, valueByteCount: Int, isTombstone: Bool) {
+  mutating func append(main: Int64, keyHash: UInt64, valueByteCount: Int, isTombstone: Bool) {
     let row = Row(
       main: main,
-      keyNumber: keyNumber,
+      keyHash: keyHash,
       valueByteCount: valueByteCount,
       isTombstone: isTombstone
     )
@@ -37,9 +37,9 @@ package struct RecentRows: Sendable {
   /// Whether there is a put of a key at or above a revision, with a value of this size.
   ///
   /// - Complexity: O(*n*) in the rows that are kept
-  func holdsPut(of keyNumber: Int, valueByteCount: Int, from revision: Int64) -> Bool {
+  func holdsPut(of keyHash: UInt64, valueByteCount: Int, from revision: Int64) -> Bool {
     rows.contains { row in
-      row.keyNumber == keyNumber && row.main >= revision && !row.isTombstone
+      row.keyHash == keyHash && row.main >= revision && !row.isTombstone
         && row.valueByteCount == valueByteCount
     }
   }

@@ -37,7 +37,7 @@ package struct RowAudit {
   package private(set) var recent = RecentRows()
   /// Number of changes in the last transaction.
   var subCount: Int64 = 0
-  private var hash: HashKV
+  private(set) var hash: HashKV
 
   /// Creates the audit of a store with these compaction marks; both are nil without compaction.
   ///
@@ -65,19 +65,21 @@ package struct RowAudit {
   package mutating func add(_ batch: RowBatch) {
     for segment in batch.segments {
       if !segment.hasRowChecksums { hash.add(newRows: segment.crc, byteCount: segment.byteCount) }
+      // The table is larger than the processor's cache.
+      for place in segment.rows { table.prefetch(batch.rows[place].keyHash) }
       for place in segment.rows {
         let row = batch.rows[place]
         guard row.main <= revisionMax else { continue }
         let number = audit(row, key: batch.keys.rawSpan.extracting(row.keyRange))
         recent.append(
           main: row.main,
-          keyNumber: number,
+          keyHash: row.keyHash,
           valueByteCount: row.valueByteCount,
           isTombstone: row.at.isTombstone
         )
         guard segment.hasRowChecksums else { continue }
         if row.main <= hash.compactRevision {
-          hash.add(oldRow: row, keyNumber: number, ordinal: rowCount - 1)
+          hash.add(oldRow: row, keyNumber: number, ordinal: table.states[number].ordinal)
         } else {
           hash.add(newRows: row.crc, byteCount: row.byteCount)
         }
@@ -85,9 +87,10 @@ package struct RowAudit {
     }
   }
 
-  /// HashKV at the current revision, by the rules of a release.
-  package func hashKV(revision: Int64, rules: HashKV.Rules) -> UInt32 {
-    hash.value(states: table.states, revision: revision, rules: rules)
+  /// Reserves memory for some rows; an array that grows needs its old memory, too, for a moment.
+  mutating func reserveCapacity(rowCount: Int, keyByteCount: Int) {
+    table.reserveCapacity(rowCount, keyByteCount: keyByteCount)
+    if hash.compactRevision > 0 { hash.reserveCapacity(oldRowCount: rowCount) }
   }
 
   /// Checks one row against those before it, and updates the state of its key.
@@ -106,9 +109,9 @@ package struct RowAudit {
       createRevision: row.createRevision,
       version: row.version,
       lease: row.lease,
-      ordinal: rowCount - 1,
+      ordinal: UInt32(truncatingIfNeeded: rowCount - 1),
       isDeleted: row.at.isTombstone,
-      tombstoneMain: row.at.isTombstone ? row.main : before?.tombstoneMain ?? 0
+      hasTombstone: row.at.isTombstone || before?.main == row.main && before?.hasTombstone == true
     )
     if let known {
       table.states[known] = state
@@ -118,37 +121,8 @@ package struct RowAudit {
     return table.count - 1
   }
 
-  /// Number of keys that clients see, without the empty key that `--bump-revision` writes.
-  var keyCount: Int {
-    table.states.enumerated().count { number, state in
-      !state.isDeleted && (state.version != 0 || !table.key(number).isEmpty)
-    }
-  }
-
-  /// The leases that existing keys name, in lease order.
-  package var leaseReferences: [LeaseReference] {
-    var places: [Int64: Int] = [:]
-    var found: [LeaseReference] = []
-    for (number, state) in table.states.enumerated() where !state.isDeleted && state.lease != 0 {
-      if let place = places[state.lease] {
-        found[place].keyCount += 1
-        continue
-      }
-      places[state.lease] = found.count
-      found.append(
-        LeaseReference(
-          lease: state.lease,
-          keyCount: 1,
-          exampleKey: table.key(number),
-          exampleRevision: state.revision
-        )
-      )
-    }
-    return found.ordered { $0.lease < $1.lease }
-  }
-
   /// Completes the last transaction after the last row.
-  package mutating func finish() {
+  mutating func finish() {
     if let lastRevision, lastRevision.main > boundary {
       runs.append(main: lastRevision.main, subCount: subCount)
     }
