@@ -62,10 +62,11 @@ struct JoinedRows: Sendable {
     let last = end.revisions.upperBound
     (known, self.compacted) = (history.rows, compacted ?? last)
     let start = compacted.map { history.moment(atRevision: min($0, last)) } ?? end
+    rows.reserveCapacity(known.count + known.count / 16)
     var made = try takeKeys(of: history, proven: try related.history(), at: start, keeping: tree)
     if self.compacted < last {
       let later = self.compacted + 1...last
-      rows += known.positions(in: later).filter { !history.isReplaced($0) }.map(row(copying:))
+      rows += known.positions(in: later).lazy.filter { !history.isReplaced($0) }.map(row(copying:))
       made += try lostChanges(in: later, history, related)
     }
     place(made)
@@ -102,16 +103,22 @@ struct JoinedRows: Sendable {
     keeping tree: SourceReader?
   ) throws -> [Row] {
     let old = try tree?.rows().rows.prefix { $0.sum.main <= moment.revisions.upperBound } ?? []
-    let reached = Set(old.lazy.filter(\.isReached).map(\.revision))
-    let waiting = known.positions(in: 0...moment.revisions.upperBound)
-      .filter { reached.contains(known[$0].revision) && !history.isReplaced($0) }
-    let byKey = Dictionary(grouping: waiting) { known[$0].content.key }
+    // For each key its last row in the tree, and for a row the one before it; most keys have one.
+    var (newest, earlier) = ([UInt64: Int](), [Int: Int]())
+    for position in known.positions(in: 0...moment.revisions.upperBound) {
+      let row = known[position]
+      let copies = old[old.partitioningIndex { $0.revision >= row.revision }...]
+      guard copies.prefix(while: { $0.revision == row.revision }).contains(where: \.isReached),
+        !history.isReplaced(position)
+      else { continue }
+      earlier[position] = newest.updateValue(position, forKey: row.content.key)
+    }
     var lost: [Row] = []
     let shown = try tree?.rows().shown ?? []
     for key in history.keys.sorted() {
       guard let version = history.state(of: key, at: moment).lastCertain else { continue }
-      if case .row(let position) = version.origin, let own = byKey[key], own.last == position {
-        rows += own.map(row(copying:))
+      if case .row(let position) = version.origin, newest[key] == position {
+        rows += sequence(first: position) { earlier[$0] }.reversed().map(row(copying:))
       } else if case .row(let position) = version.origin, version.isLive {
         rows.append(row(copying: position))
       } else if case .write(let position) = version.origin, let content = version.content,
@@ -186,12 +193,14 @@ struct JoinedRows: Sendable {
   /// Where no source proves the numbers of a row, they are a guess. The newest row of a key stays,
   /// and earlier ones give way.
   private mutating func mendChains(_ history: KnownHistory) {
-    var lives: [UInt64: (rows: [Int], numbers: VersionNumbers)] = [:]
+    // For each key its last row so far, and for each row the one before it that stays.
+    var (newest, before) = ([UInt64: Int](), [Int32?](repeating: nil, count: rows.count))
     var superseded: Set<Int> = []
     // A restore with `--bump-revision` writes a row without a key.
     for place in rows.indices where rows[place].content.key != WrittenContent.emptyKey {
       let (row, main) = (rows[place], rows[place].at.revision.main)
-      var (earlier, last) = lives.removeValue(forKey: row.content.key) ?? ([], VersionNumbers())
+      var earlier = newest.updateValue(place, forKey: row.content.key)
+      let last = earlier.flatMap { rows[$0].at.isTombstone ? nil : rows[$0].numbers } ?? .init()
       var numbers = row.numbers
       if let write = row.write, !row.at.isTombstone {
         let expected = history.write(at: write).expectedRevision ?? 0
@@ -208,19 +217,20 @@ struct JoinedRows: Sendable {
       let isLater =
         numbers.createRevision == last.createRevision
         ? numbers.version > last.version
-        : numbers.createRevision >= earlier.last.map { rows[$0].at.revision.main } ?? 0
+        : numbers.createRevision >= earlier.map { rows[$0].at.revision.main } ?? 0
       if main > compacted, !isNext { lacksHistory = true }
       // A compaction removes the rows of a key in order, so it leaves no gap between them.
       if !isNext, !row.at.isTombstone, main <= compacted || !isLater {
-        superseded.formUnion(earlier)
-        earlier = []
+        while let old = earlier {
+          superseded.insert(old)
+          earlier = before[old].map(Int.init)
+        }
       }
       if row.at.isTombstone || !isNext {
         gapEnds[row.content.key] = row.at.isTombstone ? nil : row.at.revision
       }
       rows[place].numbers = numbers
-      earlier.append(place)
-      lives[row.content.key] = (earlier, row.at.isTombstone ? VersionNumbers() : numbers)
+      before[place] = earlier.map(Int32.init)
     }
     if !superseded.isEmpty {
       rows = rows.indices.filter { !superseded.contains($0) }.map { rows[$0] }

@@ -7,15 +7,18 @@ struct KeyChanges: Sendable {
   /// What concerns one key.
   struct Key: Sendable {
     /// Positions of its rows, in order.
-    var rows: [Int] = []
+    var rows: ArraySlice<Int> = []
     /// Positions of the writes that name it, with their steps, in order.
-    var writes: [(position: Int, step: Int)] = []
+    var writes: ArraySlice<(position: Int, step: Int)> = []
     /// Its place among the ends of all deleted ranges; nil if it is in none of them.
     fileprivate var slot: Int?
   }
 
-  /// The keys by their hashes.
-  private(set) var keys: [UInt64: Key] = [:]
+  /// The number of each key, by its hash.
+  private var numbers: [UInt64: Int32] = [:]
+  private var rowsOfKeys = Groups<Int>()
+  private var writesOfKeys = Groups<(position: Int, step: Int)>()
+  private var slotsOfKeys: [UInt64: Int] = [:]
   /// The steps that revoke each lease, in order; under nil, those of all leases.
   private var revocations: [Int64?: [Int]] = [:]
   /// Keys that were put with `ignore_value` or `ignore_lease`, and so may have any lease.
@@ -36,9 +39,10 @@ struct KeyChanges: Sendable {
   /// - Complexity: O(*n*) in the rows and writes
   init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in related: RelatedSources) throws {
     updatedKeys = log.updatedKeys
+    var (ofRows, ofWrites, writes) = ([Int32](), [Int32](), [(position: Int, step: Int)]())
     for position in 0..<rows.count {
       let row = rows[position]
-      keys[row.content.key, default: Key()].rows.append(position)
+      ofRows.append(numbered(row.content.key))
       if row.lease != 0 { keysOfLeases[row.lease, default: []].insert(row.content.key) }
     }
     for (number, step) in match.steps.enumerated() {
@@ -51,12 +55,31 @@ struct KeyChanges: Sendable {
         case .revocation:
           for lease in [write.lease, nil] { revocations[lease, default: []].append(number) }
         case .put, .update, .deletion:
-          keys[write.content.key, default: Key()].writes.append((position, number))
+          ofWrites.append(numbered(write.content.key))
+          writes.append((position, number))
           if write.lease != 0 { keysOfLeases[write.lease, default: []].insert(write.content.key) }
         }
       }
     }
+    rowsOfKeys = Groups(Array(0..<rows.count), in: ofRows, count: numbers.count)
+    writesOfKeys = Groups(writes, in: ofWrites, count: numbers.count)
     if !log.ranges.isEmpty { try takeRanges(log, match, related) }
+  }
+
+  /// The hashes of all keys, in no order.
+  var keys: some Collection<UInt64> { numbers.keys }
+
+  /// What concerns the key with a hash.
+  subscript(hash: UInt64) -> Key {
+    guard let number = numbers[hash] else { return Key() }
+    return Key(rows: rowsOfKeys[number], writes: writesOfKeys[number], slot: slotsOfKeys[hash])
+  }
+
+  /// Returns the number of a key; a new key gets the next one.
+  private mutating func numbered(_ hash: UInt64) -> Int32 {
+    if let known = numbers[hash] { return known }
+    numbers[hash] = Int32(numbers.count)
+    return Int32(numbers.count - 1)
   }
 
   private mutating func takeRanges(_ log: KnownLog, _ match: EntryMatch, _ related: RelatedSources)
@@ -85,8 +108,8 @@ struct KeyChanges: Sendable {
       if !slots[position].steps.isEmpty { found[WrittenContent(key: key).key] = position }
       return true
     }
-    for (key, position) in found.sorted(by: { $0.key < $1.key }) where keys[key] != nil {
-      keys[key]?.slot = position
+    for (key, position) in found.sorted(by: { $0.key < $1.key }) where numbers[key] != nil {
+      slotsOfKeys[key] = position
       slots[position].keys.append(key)
     }
   }

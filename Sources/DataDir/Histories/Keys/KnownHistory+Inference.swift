@@ -107,7 +107,7 @@ extension KnownHistory {
   /// expects the same `mod_revision`. Kubernetes answers with AlreadyExists and Conflict.
   private func isOvertaken(_ step: Int) -> Bool {
     let write = log.writes[match.steps[step].writes.lowerBound]
-    guard let expected = write.expectedRevision, let key = changes.keys[write.content.key],
+    guard let expected = write.expectedRevision, case let key = changes[write.content.key],
       let last = key.writes[..<key.writes.partitioningIndex { $0.step >= step }]
         .suffix(Self.searchCountMax)
         .last(where: { match.steps[$0.step].hasEffect ?? likelyEffects[$0.step] }),

@@ -40,7 +40,7 @@ extension KnownHistory {
 
   /// Returns the row of a key at a revision; nil if the key did not exist.
   private func row(of key: UInt64, at revision: Int64) -> HashedRow? {
-    let own = changes.keys[key]?.rows ?? []
+    let own = changes[key].rows
     let last = own[..<own.partitioningIndex { rows[$0].sum.main > revision }].last
     return last.flatMap { rows[$0].isTombstone ? nil : rows[$0] }
   }

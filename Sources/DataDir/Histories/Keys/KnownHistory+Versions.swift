@@ -57,7 +57,7 @@ extension KnownHistory {
   ///
   /// - Complexity: O(log *n*) in the changes of the key
   package func state(of hash: UInt64, at moment: Moment) -> KeyState {
-    let key = changes.keys[hash] ?? KeyChanges.Key()
+    let key = changes[hash]
     var (state, base) = (KeyState(), Int?.none)
     let end = key.rows.partitioningIndex { rows[$0].sum.main > moment.revisions.upperBound }
     for (count, position) in key.rows[..<end].reversed().enumerated() {

@@ -217,7 +217,7 @@ extension KnownHistory {
   }
 
   /// The hashes of all keys, in no order.
-  package var keys: some Collection<UInt64> { changes.keys.keys }
+  package var keys: some Collection<UInt64> { changes.keys }
 
   /// Returns the newest revision at which the sources prove the state of every key; nil for none.
   ///

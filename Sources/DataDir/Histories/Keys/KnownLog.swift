@@ -42,7 +42,11 @@ struct KnownLog: Sendable {
       func isNew(_ index: UInt64) -> Bool { valid.contains(index) && !known.holds(index) }
       if position == 0 { (first, isRestored) = (log.committed.lowerBound, log.restoreIndex != nil) }
       (mayRefuse, end) = (mayRefuse || log.mayRefuse, max(end, log.committed.upperBound))
-      writes += log.writes.filter { isNew($0.index) }
+      // The first log is shared as long as nothing is left out or added.
+      let new =
+        log.writes.allSatisfy { isNew($0.index) }
+        ? log.writes : log.writes.filter { isNew($0.index) }
+      if writes.isEmpty { writes = new } else { writes += new }
       ranges += log.ranges.filter { isNew($0.index) }.map { ($0.index, $0.keys) }
       for grant in log.grants where isNew(grant.index) {
         grants[grant.lease, default: []].append(grant.index)

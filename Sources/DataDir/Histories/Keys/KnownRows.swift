@@ -54,6 +54,7 @@ package struct KnownRows: Sendable {
     let found = try sources.map { try $0.reader.rows() }
     all = found.map(\.rows)
     var list: [Copy] = []
+    list.reserveCapacity(all.reduce(0) { $0 + $1.count })
     for (number, source) in sources.enumerated() {
       let last = min(source.lastRevision, Self.revisionBound)
       let end = min(last, try source.reader.revision())
@@ -72,6 +73,7 @@ package struct KnownRows: Sendable {
     }
     if sources.count > 1 { list = list.ordered { row($0).revision < row($1).revision } }
     var rest = list[...]
+    copies.reserveCapacity(list.count)
     while let first = rest.first {
       let rivals = rest.prefix { row($0).revision == row(first).revision }
       copies.append(rivals.count == 1 ? first : best(of: rivals))
