@@ -135,6 +135,23 @@ package struct RelatedSource: Sendable {
   /// Whether its WAL has an entry of the first source.
   var sharesEntry: Bool { if case .sameEntry = relation.evidence { true } else { false } }
 
+  /// Whether its rows differ from the member's, although the member's WAL asks for all of them.
+  ///
+  /// That is no fork: the member has lost rows, and has used their revisions again.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasOnlyWrites(of member: SourceReader) throws -> Bool {
+    guard case .otherRow(let first) = relation.evidence, let index = source.consistentIndex else {
+      return false
+    }
+    let writes = try member.log().writes.prefix { $0.index <= index }
+    let puts = Set(writes.map(\.content))
+    let updated = Set(writes.filter { $0.kind == .update }.map(\.content.key))
+    let later = try source.rows().rows.filter { $0.sum.main >= first && !$0.isTombstone }
+    return !later.isEmpty
+      && later.allSatisfy { puts.contains($0.content) || updated.contains($0.content.key) }
+  }
+
   /// Returns how it has diverged from the first source, if `third` proves that; otherwise nil.
   func fork(shownBy third: Self) throws -> SourceRelation? {
     guard !source.damage.contradictsLog, !third.source.damage.contradictsLog else { return nil }

@@ -53,6 +53,7 @@ extension DatabaseFacts {
       if !isWholeBucket, !isWhole || source.isFar { damagedBuckets.insert(bucket) }
     }
     if report.parts?.logsMembers(at: index ?? 0) == true { damagedBuckets.remove(.members) }
+    hasMembersOfLog = !report.findings.contains { $0.has(.memberRows) }
     for finding in report.rootFindings { note(finding) }
     // At a restart, etcd may have applied entries to a well-formed tree that lacked these rows.
     let starts = report.parts?.wal?.termRuns.filter { $0.term > 1 }.dropFirst() ?? []

@@ -76,7 +76,8 @@ final class SourcePool {
   /// Returns the sources that take nothing from a member which stays as it is: those that seem to be
   /// of another history, and segments that etcd has set aside.
   func pathsBesideSoundMember() throws -> [String] {
-    try related.foreignPaths
+    let logged = try related.relatives.filter { try $0.hasOnlyWrites(of: related.own) }
+    return try related.foreignPaths.filter { !logged.map(\.source.path).contains($0) }
       + all().filter { $0.isOwn && $0.database == nil }.map(\.path)
       .filter { $0 != related.own.path }
   }

@@ -170,6 +170,8 @@ struct BaseClause {
   }
 
   /// Returns the revisions up to `last` that may have rows outside of some spans.
+  ///
+  /// The revision at which a span ends is among them: a transaction may go on in the next leaf.
   private static func gaps(between spans: [ClosedRange<Revision>], upTo last: Int64)
     -> [ClosedRange<Int64>]
   {
@@ -179,7 +181,7 @@ struct BaseClause {
     where end.main <= last {
       if span.lowerBound > end {
         let high = max(min(span.lowerBound.main - (span.lowerBound.sub > 0 ? 0 : 1), last), 2)
-        gaps.append(min(max(end.main, 1) + 1, high)...high)
+        gaps.append(min(max(end.main, 2), high)...high)
       }
       end = max(end, span.upperBound)
     }
@@ -335,9 +337,9 @@ struct BaseClause {
     guard found.contains(where: { if case .keptRows = $0.subject { true } else { false } }) else {
       return []
     }
-    let keys = unkeptKeys.filter { pool.served[$0] == nil }.subtracting(found.flatMap(\.keys))
+    let keys = unkeptKeys.subtracting(found.flatMap(\.keys))
     let puts = pool.run.writes[0...start.index].filter {
-      $0.kind == .put && keys.contains($0.content.key)
+      !$0.isWide && keys.contains($0.content.key)
     }
     guard let first = puts.first, let last = puts.last else { return [] }
     return [

@@ -123,7 +123,8 @@ struct DissentClause {
 
   /// A root page of the member shows an applied entry that has a later term in the run.
   ///
-  /// etcd was then started on a WAL that had lost its end, and has used the indexes again.
+  /// etcd was then started on a WAL that had lost its end, and has used the indexes again. A later
+  /// write that fails in the run may have succeeded after the lost entries.
   private func replacedEntries() -> [Objection] {
     guard let database = pool.own.database, let index = database.index, let term = database.term
     else { return [] }
@@ -133,7 +134,12 @@ struct DissentClause {
         pool.run.entries.contains(where: { $0.term == term }),
         let first = pool.run.entries.first(where: { $0.term > term })?.index
       else { return nil }
-      return Objection(.mayBeLost, .entries(first...index))
+      let failed = pool.run.writes.after(first).filter {
+        !$0.isWide && history.isWithoutEffect($0.index)
+      }
+      let keys = pool.served.changed(by: failed.map(\.content))
+      let last = failed.last { keys.contains($0.content.key) }?.index ?? 0
+      return Objection(.mayBeLost, .entries(first...max(index, last)), keys: keys)
     }
   }
 
@@ -155,20 +161,34 @@ struct DissentClause {
         ?? pool.run.entries.first(where: \.isUnique)?.term ?? 0
     }
     guard let term = terms.min() else { return [] }
-    let idle = Set(keys.isEmpty ? [] : pool.overlap.idlers.map(\.index))
+    let idle = Set(pool.overlap.idlers.map(\.index))
     // No key has revision 1, so a comparison with it fails on any database.
     let failed = pool.run.writes.filter { write in
-      guard write.expectedRevision != 1 else { return false }
+      guard write.expectedRevision != 1, !write.isWide else { return false }
       let hasFailed =
         history.isWithoutEffect(write.index) && (write.condition != .always || write.index > index)
       return (hasFailed || idle.contains(write.index) && keys.contains(write.content.key))
-        && !write.isWide
         && pool.run.entry(at: write.index)?.term ?? 0 > term
         && (keys.contains(write.content.key) || write.index > index
           || own.revision != moment.revision)
     }
     let changed = pool.served.changed(by: failed.map(\.content))
-    return changed.isEmpty ? [] : [Objection(.changed, .rows(of: pool.own.path), keys: changed)]
+    return (changed.isEmpty ? [] : [Objection(.changed, .rows(of: pool.own.path), keys: changed)])
+      + undoneWrites(of: keys)
+  }
+
+  /// At such a start, a write that had succeeded may have been applied again, and have failed.
+  ///
+  /// To put the lost rows back does not bring it back, and all later revisions have shifted.
+  private func undoneWrites(of keys: Set<UInt64>) -> [Objection] {
+    let idlers = pool.claim.base.source?.path == pool.own.path ? pool.overlap.idlers : []
+    let first = idlers.last { idler in
+      idler.isExplained != true && idler.writes.contains { keys.contains($0.content.key) }
+    }
+    guard let first, let last = idlers.first else { return [] }
+    let writes = idlers.prefix { $0.index >= first.index }.flatMap(\.writes).filter { !$0.isWide }
+    let changed = pool.served.changed(by: writes.map(\.content))
+    return [Objection(.mayBeLost, .entries(first.index...last.index), keys: changed)]
   }
 
   // MARK: Databases
@@ -187,7 +207,8 @@ struct DissentClause {
   }
 
   private func database(_ database: DatabaseFacts, of source: SourceFacts) -> [Objection] {
-    let rows = (isBase(database) ? [] : database.rows) + database.laterRows
+    var rows = isBase(database) ? [] : database.rows
+    if !database.laterRows.isEmpty { rows += database.laterRows }
     lazy var logged = Set(source.log?.writes.lazy.filter { $0.kind == .put }.map(\.content) ?? [])
     let compacted = LiveKeys(rows.isEmpty ? [] : history.rows, at: start.compaction)
     let peers = pool.sources.filter { pool.sharesEntry($0.log) && pool.conflict(of: $0) == nil }
@@ -244,6 +265,9 @@ struct DissentClause {
     return [Objection(.lost, .rows(of: source.isOwn ? database.path : source.path), keys: changed)]
       + (isRestored ? [Objection(.changed, .database(.databaseRestored))] : [])
       + settings(of: database, source, isSameHistory: false)
+      // If the base is of another history, so may be all its leases, users and roles.
+      + (database.path == pool.claim.base.source?.database?.path && !dissenting.isEmpty
+        ? Settings.buckets.map { Objection(.mayBeLost, $0) } : [])
   }
 
   /// Whether the compaction of the base can have removed a row; it never keeps an older one instead.

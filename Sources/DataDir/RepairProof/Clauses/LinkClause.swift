@@ -20,7 +20,10 @@ struct LinkClause {
     }
     let path = base.isOwn ? database.path : base.path
     guard isOfMember, continuesBase(base, database) else { return doubts(about: path) }
-    guard baseHolds else { return mayBeFromBeforeRestore(database) ? doubts(about: path) : nil }
+    guard baseHolds else {
+      // It may be from before the restore that began the WAL.
+      return pool.own.log?.restoreIndex != nil && lacksAllPuts(database) ? doubts(about: path) : nil
+    }
     // Two backups with the same rows may differ in the other buckets.
     if case .restored(_, let isVouchedFor) = pool.claim.base {
       let unconfirmed = isVouchedFor ? [] : pool.own.database?.damagedBuckets ?? []
@@ -33,10 +36,9 @@ struct LinkClause {
     return [Objection(.lost, .entries(first...start.index), keys: keys)] + doubts(about: path)
   }
 
-  /// Whether a restore began the WAL, and no page has a row of the puts that are said to be applied.
-  private func mayBeFromBeforeRestore(_ database: DatabaseFacts) -> Bool {
-    pool.own.log?.restoreIndex != nil
-      && pool.run.writes[0...start.index].contains { $0.kind == .put }
+  /// Whether no page has a row of the puts that are said to be applied.
+  private func lacksAllPuts(_ database: DatabaseFacts) -> Bool {
+    pool.run.writes[0...start.index].contains { $0.kind == .put }
       && database.rows.contains(where: \.isPut)
       && !database.rows.contains { pool.puts.contains($0.content) }
   }
@@ -72,9 +74,10 @@ struct LinkClause {
     guard !crossesRepair else { return isConfirmedByMember }
     // A database belongs with the WAL beside it, and so with every log that shares an entry.
     let isBeside = pool.run.pieces.contains { $0.log.path == base.log?.path }
-    // It does not if it is older than a snapshot there, since etcd commits before it takes one.
+    // It does not if it is older than a snapshot there, since etcd commits before it takes one,
+    // or if it has neither the members nor any row of that WAL.
     if isBeside || pool.sharesEntry(base.log) || base.isOwn && pool.isOfHistory(pool.own),
-      base.snapshotIndex <= start.index
+      base.snapshotIndex <= start.index, database.hasMembersOfLog || !lacksAllPuts(database)
     {
       return true
     }

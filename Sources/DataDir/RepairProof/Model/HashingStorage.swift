@@ -9,7 +9,7 @@ internal import SchemaFormat
 
 /// Takes the rows of a replay, and keeps their hashes.
 final class HashingStorage: RowStorage {
-  /// The rows that the entries have made.
+  /// The rows of the first state, and those that the entries have made.
   private(set) var rows: [HashedRow] = []
   /// Whether an entry has read a value that was not kept.
   private(set) var lacksValue = false
@@ -19,8 +19,11 @@ final class HashingStorage: RowStorage {
   private var readError: (any Error)?
   private var buffer: [UInt8] = []
 
-  init(_ start: Claim.Start, keepsValues: Bool) {
+  init(_ start: Claim.Start, writeCount: Int, keepsValues: Bool) {
     (self.start, values) = (start, keepsValues ? [:] : nil)
+    // An array that grows needs its old memory, too, for a moment.
+    rows.reserveCapacity(start.rows.count + writeCount)
+    rows += start.rows
   }
 
   /// Throws if the rows of the first state could not be read.

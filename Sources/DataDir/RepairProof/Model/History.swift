@@ -54,10 +54,11 @@ struct History: Sendable {
     // Few requests read a value, so the values are kept only in a second attempt.
     let (before, wanted) = (self, indexes.union([last]))
     for keepsValues in [false, true] {
-      let storage = HashingStorage(start, keepsValues: keepsValues)
+      let count = run.writes.after(start.index).count
+      let storage = HashingStorage(start, writeCount: count, keepsValues: keepsValues)
       self = before
       try apply(run, through: last, to: storage, claim, keeping: wanted)
-      rows += storage.rows
+      rows = storage.rows
       if !storage.lacksValue { break }
     }
     if lastIndex < last { failedIndex = lastIndex + 1 }
@@ -138,6 +139,7 @@ extension StateMachine {
     }
     try backend.close()
     try self.init(in: files, path: "db", options, storage: storage, arbiter: claim.arbiter())
+    store.reserveCapacity(keyCount: storage.rows.capacity)
   }
 
   /// Applies an entry; the members of a base may be those of another cluster, and do not matter.

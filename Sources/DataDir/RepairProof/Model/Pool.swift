@@ -182,6 +182,11 @@ final class Pool {
     uniquingKeysWith: min
   )
 
+  /// The keys of its puts that keep a value or a lease; such an entry does not show its row.
+  private lazy var updatedKeys = Set(
+    (own.log?.writes ?? []).lazy.filter { $0.kind == .update }.map(\.content.key)
+  )
+
   /// Whether the member itself has stored another write at the revision of a row.
   ///
   /// A row that the run writes is no such proof: the member's revisions may have shifted.
@@ -189,7 +194,7 @@ final class Pool {
     guard row.isReached, row.isIntact, row.isPut, row.sum.main <= revision,
       case let ours = history.rows.at(row.sum.main),
       !ours.contains(where: row.resembles), let first = ours.first, !puts.contains(row.content),
-      ownWrites[row.content] == nil
+      ownWrites[row.content] == nil, !updatedKeys.contains(row.content.key)
     else { return false }
     return own.database?.rows.has(first) == true || ownWrites[first.content] ?? .max <= ownIndex
       || history.entry(making: first.sum.main) ?? .max <= ownIndex
