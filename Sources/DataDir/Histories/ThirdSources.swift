@@ -20,6 +20,7 @@ struct ThirdSources {
     try third.assumeOtherMembers()
     try third.followForks()
     try third.separateBranches()
+    try third.refuteOrigins()
     try third.doubtRivalOrigins()
     return third.related
   }
@@ -54,6 +55,18 @@ struct ThirdSources {
       } else if try source.lastIndex() > (longest ?? own).lastIndex() {
         longest = source
       }
+    }
+  }
+
+  /// Rules out a restore source whose rows differ from those of a directory with the same log.
+  private mutating func refuteOrigins() throws {
+    let copies = try relatives.filter {
+      try $0.sharesEntry && $0.use == .everything && $0.source.isSound()
+    }
+    for position in relatives.indices where relatives[position].use == .origin(isProven: false) {
+      let relations = try copies.map { try SourceRelation($0.source, relatives[position].source) }
+      guard let conflict = relations.first(where: \.isConflict) else { continue }
+      (relatives[position].use, relatives[position].relation) = (.nothing, conflict)
     }
   }
 

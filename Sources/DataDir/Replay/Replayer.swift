@@ -192,6 +192,8 @@ package struct Replayer {
   ///   - path: Path of the directory, for errors.
   ///   - replay: The replay that was part of the check; nil if there was none.
   ///   - flags: Decide the outcomes that no database shows.
+  ///   - endsAtHole: Whether to take the entries before the first hole in the log. A server skips
+  ///     them if a snapshot follows the hole.
   /// - Returns: The rebuild, which ends with the last entry that is known to be committed.
   /// - Throws: ``ReplayError`` if the log has not every entry since the first one, or since a
   ///   database that was received as a snapshot; `FileError`.
@@ -200,7 +202,8 @@ package struct Replayer {
     _ layout: DataDirLayout,
     path: String,
     continuing replay: FinishedReplay? = nil,
-    flags: ApplyFlags = ApplyFlags()
+    flags: ApplyFlags = ApplyFlags(),
+    endsAtHole: Bool = false
   ) throws -> DatabaseRebuild {
     if let replay, replay.report.refusedWrites.isEmpty,
       let rebuild = try DatabaseRebuild(continuing: replay)
@@ -208,7 +211,8 @@ package struct Replayer {
       return rebuild
     }
     let log = try openLog(layout, path: path)
-    let survey = try log.survey(progress: progress)
+    var survey = try log.survey(progress: progress)
+    if endsAtHole { survey = survey.runs.first ?? survey }
     let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey, usesOwnDatabase: false)
     var context = try ReplayContext(

@@ -28,7 +28,7 @@ struct DatabaseCandidates {
   func databases(of sources: [Source]) throws -> [DatabaseChoice] {
     try sources.filter(\.hasSoundDatabase).compactMap { source in
       guard let index = source.parts.backend?.consistentIndex,
-        !source.report.findings.contains(where: { $0.severity == .error && $0.has(.deletable) })
+        !source.report.findings.contains(where: \.needsDeletion)
       else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
       return DatabaseChoice(source.report, try substitution(by: source.report), [step])
@@ -132,9 +132,13 @@ struct DatabaseCandidates {
     let result = try input.checks.verify(all)
     // Such a state can be so old that a server takes a `.snap.db` file instead.
     guard !result.concernsDatabase, result.parts?.layout.database == part,
-      !result.findings.contains(where: { $0.problem == .keyBounds })
+      !result.findings.contains(where: { $0.problem == .keyBounds || $0.needsDeletion })
     else { return nil }
     return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
   }
+}
 
+extension Finding {
+  /// Whether a pair must be taken out of the database; a repair does that only in the member's own.
+  fileprivate var needsDeletion: Bool { severity == .error && has(.deletable) }
 }

@@ -46,7 +46,8 @@ struct PlanProver {
       if let kept = input.choice?.kept, kept.part == .database,
         plan.proof?.outcome(of: .link) != .holds
       {
-        guard !plan.losses.contains(where: isOfUnlinkedSource) else { return nil }
+        // A salvage takes nothing from other sources then.
+        if plan.state != .mixed, plan.losses.contains(where: isOfUnlinkedSource) { return nil }
         if mayTakeEntries, kept.isAsked { return try proven(propose, mayTakeEntries: false) }
       }
       if !proposals.change.leavesLearnersApart(plan) || rule == .remove { return plan }

@@ -44,6 +44,7 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
+    input.checks.endReplay()
     // If other voters have joined, --consistent must not make this member a cluster of its own.
     let needsSecond =
       try (plan.losesData || plan.isDeadEnd) && goal.moment == .end
@@ -243,27 +244,43 @@ struct PlanSearch {
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
   private mutating func searchReplay() throws -> ReplayError? {
     guard report.kind == .dataDir, rebuild == nil else { return nil }
-    var failure: ReplayError?
+    var (failure, withHoles) = (ReplayError?.none, [SourceReader]())
     // A log from entry 1 is a base also if it is that of another member.
     for source in related.logs where !isSettled && (source === related.own || !source.isFar) {
       guard try source === related.own || source.log().isFounding else { continue }
       do {
-        let found = try input.checks.rebuild(source)
+        let found = try input.checks.rebuild(source, false)
         if source === related.own { rebuild = found }
         var database = DatabaseChoice(found)
         database.isOfOwnLog = source === related.own
         if found.lastIndex > 0 { try consider { try $0.plan(with: database) } }
       } catch let error as ReplayError {
         failure = source === related.own ? error : failure
+        withHoles.append(source)
       }
     }
+    for source in withHoles where !isSettled { try searchBeforeHole(in: source) }
     return failure
+  }
+
+  /// Tries the entries before the first hole in a WAL, if other WALs lead over that hole.
+  private mutating func searchBeforeHole(in source: SourceReader) throws {
+    guard related.logs.count > 1, case let log = try source.log(), log.isFounding,
+      log.runs.count > 1, let found = try ifReached({ try input.checks.rebuild(source, true) })
+    else { return }
+    var database = DatabaseChoice(found)
+    database.isOfOwnLog = false
+    try consider { proposals in
+      let plan = try proposals.plan(with: database)
+      return plan.log?.lastIndex ?? 0 >= log.runs[1].lowerBound ? plan : nil
+    }
   }
 
   /// Tries to build a database from a WAL replay, then from the backup that the member was restored
   /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
+    input.checks.endReplay()
     for origin in isSettled ? [] : try candidates.origins() {
       try consider { try $0.plan(refounding: origin) }
     }

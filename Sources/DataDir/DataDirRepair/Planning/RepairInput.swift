@@ -16,7 +16,9 @@ struct RepairInput {
     /// Checks only the database, which is quicker.
     let isDatabaseSound: (FileChanges) throws -> Bool
     /// Finds out what the log of a member leads to.
-    let rebuild: (SourceReader) throws -> DatabaseRebuild
+    let rebuild: (SourceReader, _ endsAtHole: Bool) throws -> DatabaseRebuild
+    /// Frees the memory of the replay that was part of the check, once no rebuild will continue it.
+    let endReplay: () -> Void
     /// Verifies a single database.
     let open: (_ path: String) throws -> SourceReader?
   }

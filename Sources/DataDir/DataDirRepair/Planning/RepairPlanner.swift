@@ -224,14 +224,17 @@ package struct RepairPlanner<Runner: WorkRunner> {
       return result
     } isDatabaseSound: { changes in
       try isDatabaseSound(layout, ChangedView(base: fileSystem, changes: changes), replay)
-    } rebuild: { source in
+    } rebuild: { source, endsAtHole in
       defer { replay = nil }
       return try Replayer(fileSystem, runner: runner, progress: progress).rebuild(
         source.layout,
         path: source.path,
         continuing: source.path == path ? replay : nil,
-        flags: goal.flags
+        flags: goal.flags,
+        endsAtHole: endsAtHole
       )
+    } endReplay: {
+      replay = nil
     } open: { file in
       let report = try fileSystem.verify(file, runner, progress).report
       return try SourceReader(report, on: fileSystem, runner: runner, progress: progress)

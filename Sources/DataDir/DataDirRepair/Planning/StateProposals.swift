@@ -5,6 +5,7 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
+internal import Findings
 internal import Histories
 internal import ProtoWire
 internal import RepairProof
@@ -91,10 +92,13 @@ struct StateProposals {
   }
 
   /// Keeps rows that were chosen for one moment.
-  private func kept(_ rows: JoinedRows, as state: RepairResult.State, from origin: KeptState.Origin)
-    throws -> KeptState
-  {
-    let buckets = try smallBuckets()
+  private func kept(
+    _ rows: JoinedRows,
+    of related: RelatedSources,
+    as state: RepairResult.State,
+    from origin: KeptState.Origin
+  ) throws -> KeptState {
+    let buckets = try smallBuckets(of: related)
     return KeptState(
       state: state,
       origin: origin,
@@ -116,7 +120,12 @@ struct StateProposals {
       compacted: compacted <= revision ? compacted : 1,
       keeping: related.own
     )
-    let state = try kept(rows, as: .earlier(revision: revision, index: nil), from: .rows(all))
+    let state = try kept(
+      rows,
+      of: related,
+      as: .earlier(revision: revision, index: nil),
+      from: .rows(all)
+    )
     return try plan(keeping: state, .provenKeys(revision: revision))
   }
 
@@ -125,6 +134,9 @@ struct StateProposals {
   /// This is the last resort, for files in which nothing tells how the pages fit the log.
   func salvagePlan() throws -> RepairPlan? {
     guard input.isAlone else { return nil }
+    // Without the WAL, nothing links another source to a database that is chosen.
+    let related =
+      input.choice?.kept.part == .database ? try RelatedSources(related.own, []) : related
     let history = try related.history().guessed(through: nil)
     let hasEntries = try related.logs.contains { try !$0.log().runs.isEmpty }
     guard try history.rows.count > 0 || hasEntries || !related.own.rows().rows.isEmpty else {
@@ -135,12 +147,12 @@ struct StateProposals {
       of: related,
       at: history.moment(atRevision: history.lastRevision)
     )
-    let state = try kept(rows, as: .mixed, from: .salvage)
+    let state = try kept(rows, of: related, as: .mixed, from: .salvage)
     return try plan(keeping: state, .salvageKeys(count: state.rows.count))
   }
 
   /// Returns each bucket but `key` from the first database that has it whole, or else from the log.
-  private func smallBuckets() throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
+  private func smallBuckets(of related: RelatedSources) throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
     let databases =
       [related.own] + related.relatives.filter { $0.lastRevision == .max }.map(\.source)
     var buckets = rebuild?.smallBuckets.mapValues(\.byKey) ?? [:]
