@@ -153,6 +153,26 @@ struct WholePlanTests {
     #expect(served == Array(repeating: ["shared", "deleted", "together"], count: 3))
   }
 
+  @Test func `an entry that only one of three members has is kept by the order of the starts`()
+    throws
+  {
+    let cluster = PeerCluster(.v3_5, in: scratch.path)
+    // A leader takes entries for as long as this after its followers are gone.
+    try cluster.start(0, 1, 2, options: ["--election-timeout", "5000"])
+    try cluster.putAndBackUp("shared")
+    let leader = try #require(
+      try (0...2).first { try cluster.control($0, "endpoint", "status").contains(", true, false,") }
+    )
+    cluster.kill((leader + 1) % 3, (leader + 2) % 3)
+    try cluster.run(
+      "! etcdctl --endpoints \(cluster.members[leader].clientURL) --command-timeout 2s put last v"
+    )
+    cluster.kill()
+    let report = try shell("assay verify m1 m2 m3", cluster).output
+    #expect(report.contains("Start no other member"), "\(report)")
+    #expect(try follow(report, "start", cluster) == Array(repeating: ["shared", "last"], count: 3))
+  }
+
   @Test func `the last check fails if the members do not have the same keys`() throws {
     let cluster = PeerCluster(.v3_5, in: scratch.path)
     try cluster.start(0, 1, 2, options: Self.quick)

@@ -30,6 +30,18 @@ struct ClusterSteps {
     return stopped.map { commands($0, seats).restart(log: logOption($0)) } + wait(for: seats)
   }
 
+  /// The same for members that keep their WALs, in an order in which no entry is dropped.
+  func startInOrder(_ seats: [Seat], changed: [String]) -> [RecoveryStep] {
+    let order = StartOrder(of: seats, in: survey)
+    let steps = start(seats, changed: changed)
+    guard !order.first.isEmpty, !steps.isEmpty else { return steps }
+    let isFirst = { (step: RecoveryStep) in order.first.contains { $0.directory == step.directory }
+    }
+    var waiting = wait(for: order.first)
+    waiting[0].hints.append(.othersStartLater(newest: order.newest.titles))
+    return steps.filter(isFirst) + waiting + steps.filter { !isFirst($0) }
+  }
+
   /// Sets the files of members aside, so that they cannot vote or serve.
   func setAside(_ seats: [Seat], loses losses: [DataLoss]) -> [RecoveryStep] {
     seats.compactMap { seat in

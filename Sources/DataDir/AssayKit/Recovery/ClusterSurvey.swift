@@ -169,14 +169,14 @@ struct ClusterSurvey {
     return .repairable(offer)
   }
 
-  /// Returns the positions in the comparison of some members.
-  private func positions(_ seats: [Seat]) -> [Int] {
-    seats.compactMap { $0.site.flatMap(outage.compared)?.position }
-  }
+  /// Returns the position of a member in the comparison; nil if it has no files.
+  func position(of seat: Seat) -> Int? { seat.site.flatMap(outage.compared)?.position }
+
+  private func positions(_ seats: [Seat]) -> [Int] { seats.compactMap(position) }
 
   /// Whether a member has every committed entry, once it is repaired.
   func isComplete(_ seat: Seat) -> Bool {
-    guard let comparison, let position = positions([seat]).first else { return true }
+    guard let comparison, let position = position(of: seat) else { return true }
     // A damaged member may have lost entries that only a backup still shows.
     let isDamaged = seats.contains {
       $0.site.map { $0.needsRepair || $0.report.verdict == .errors } == true
@@ -190,7 +190,7 @@ struct ClusterSurvey {
 
   /// Whether a member must not start, because its old member list would let it lead a second cluster.
   private func isOutdated(_ seat: Seat) -> Bool {
-    guard let comparison, seat.goesOn, !isComplete(seat), let position = positions([seat]).first
+    guard let comparison, seat.goesOn, !isComplete(seat), let position = position(of: seat)
     else {
       return false
     }
@@ -215,7 +215,7 @@ struct ClusterSurvey {
     }
     let reached =
       seats.filter(\.goesOn).compactMap { seat in
-        positions([seat]).first.flatMap { comparison.members[$0].source?.keptIndex }
+        position(of: seat).flatMap { comparison.members[$0].source?.keptIndex }
       }.max() ?? 0
     let unused = sites.flatMap(\.report.findings).filter {
       $0.problem == .laterDatabase && $0.severity == .error

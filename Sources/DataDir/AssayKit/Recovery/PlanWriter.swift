@@ -96,7 +96,7 @@ struct PlanWriter {
     guard hasQuorum, going.count > 1, !going.allSatisfy(\.isRunning),
       going.allSatisfy({ $0.site?.report.verdict != .errors })
     else { return RecoveryPlan(.keep, summary) }
-    var start = steps.start(going, changed: [])
+    var start = steps.startInOrder(going, changed: [])
     if !start.isEmpty { start[0].losses = reach.losses }
     let option = RecoveryOption(
       "start \(going.titles)",
@@ -152,7 +152,7 @@ struct PlanWriter {
       } ?? false
     }
     var all = repaired.compactMap(\.repair?.step) + steps.setAside(foreign, loses: givenUp)
-    all += steps.start(going, changed: repaired.map(\.directory))
+    all += steps.startInOrder(going, changed: repaired.map(\.directory))
     let donors = going.compactMap(\.site).flatMap(\.lossOfUnloggedRows).prefix(1)
     all += steps.join(
       lost.map { ($0, losses(of: $0) + donors + ($0.site == nil ? [] : doubts)) },

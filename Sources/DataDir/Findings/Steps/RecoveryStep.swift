@@ -49,6 +49,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case unlessOthersJoined
     /// The disk is too full for the new files.
     case needsRoom
+    /// Only some members have the last entries, and the others could elect a leader without them.
+    case othersStartLater(newest: String)
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
@@ -166,6 +168,9 @@ extension RecoveryStep.Hint {
     case .thenStart: "; then start etcd as before"
     case .useOwnDirectory:
       ". Its directory was not named: if its etcd has another --data-dir, use that in these steps"
+    case .othersStartLater(let newest):
+      ". Start no other member before that: the last entries are only in \(newest), and another "
+        + "leader would drop them"
     case .checkOwner:
       ". No file shows which member had this directory: check that the name is right"
     case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
