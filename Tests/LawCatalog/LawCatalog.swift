@@ -72,6 +72,7 @@ package enum LawCatalog {
       "foreign": RepairLaws.foreignDatabase(traffic),
       "keep": RepairLaws.keptHistory(traffic),
       "audit": RepairLaws.tamperedResult(traffic),
+      "forgotten": RepairLaws.forgottenCommit(traffic),
       "terms": RepairLaws.overwrittenRun(traffic),
       "twin": RepairLaws.foreignBase(traffic),
       "replaced": RepairLaws.replacedMember(traffic),

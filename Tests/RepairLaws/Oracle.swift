@@ -137,13 +137,40 @@ struct Oracle {
     trial.cluster.sources.contains { $0.path == files.copiedBackup && $0.relation != .own }
   }
 
-  /// Whether the database is of another history, is ahead of the WAL, and has each of its values
-  /// that auth cannot have refused, or a compaction have left an equal one of.
+  /// Whether no write up to an entry would change the state of the copied database, because its
+  /// alarm or its auth refuses them.
+  ///
+  /// A healthy member that began with this state has the same files.
+  private func isRefusedByCopy(upTo index: UInt64) -> Bool {
+    guard !beginsWithFirstWrite,
+      let copy = files.copiedBackup.flatMap({ trial.cluster.ledgers[$0] })?.state
+    else { return false }
+    let (hasAlarm, hasAuth) = (
+      copy.keys.contains { $0.bucket == .alarm }, copy[.authEnabled] != nil
+    )
+    let logged = ledger.writes.filter { $0.index <= index && traces.entries.contains($0.index) }
+    return (hasAlarm || hasAuth)
+      && logged.allSatisfy { write in
+        let buckets = Set(write.items.map(\.bucket))
+        let adds = write.items.contains {
+          [.key, .lease].contains($0.bucket) && write.state[$0] != nil
+        }
+        return write.items.allSatisfy { copy[$0]?.bytes == write.state[$0]?.bytes }
+          || hasAlarm && adds
+          || hasAuth && write.state[.authEnabled] == nil
+            && buckets.isSubset(of: [.key, .authUsers, .authRoles])
+      }
+  }
+
+  /// Whether the database is of another history, and nothing in the WAL can show that.
+  ///
+  /// It refuses every write. Or it is ahead of the WAL, and has each of its values that auth cannot
+  /// have refused, or a compaction have left an equal one of.
   var isForeignDatabaseUnseen: Bool {
     let database = files.readable("m1/member/snap/db")
-    guard hasForeignDatabase,
-      Traces.consistentIndexes(in: database).max() ?? 0 > traces.entries.max() ?? 0
-    else { return false }
+    guard hasForeignDatabase else { return false }
+    let index = Traces.consistentIndexes(in: database).max() ?? 0
+    guard index > traces.entries.max() ?? 0 else { return isRefusedByCopy(upTo: index) }
     let puts = ledger.writes.flatMap { write in
       write.items.compactMap { item in write.state[item].map { item.name + $0.bytes } }
     }

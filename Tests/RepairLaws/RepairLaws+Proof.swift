@@ -65,6 +65,31 @@ extension RepairLaws {
     }
   }
 
+  /// Returns the law for a member that was rolled back, beside one that lags and one that has all.
+  package static func forgottenCommit(_ traffic: Traffic = .plain, cases: Int = 4) -> Law {
+    traffic.law(
+      "the proof lets no member back without a commit that only one other has",
+      cases: cases
+    ) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .thirdLags)
+      var files = DamagedFiles(cluster, choices)
+      files.rollBack()
+      let all = try ["m1", "m2", "m3"].map { try Traces(cluster, files, of: $0) }
+      let commit = all[1].committedIndex
+      guard all[0].lastIndex < commit, all[2].lastIndex < commit else { try choices.discard() }
+      var (claim, sources) = try claim(
+        on: "m1",
+        beside: ["m2", "m3"],
+        InMemoryFileSystem(files.files)
+      )
+      claim.result.isAlone = false
+      try choices.hold(
+        try Proof(of: claim, in: sources).grade != .whole,
+        "m1 and m3 can elect a leader without entry \(commit)"
+      )
+    }
+  }
+
   /// Returns the law that a database of another history does not pass under a WAL.
   package static func foreignBase(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
     traffic.law("the proof links no WAL to the database of a twin", cases: cases) { choices in

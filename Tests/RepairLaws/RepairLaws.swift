@@ -280,10 +280,16 @@ package enum RepairLaws {
         "refused, although the log has the first \(proven) writes"
       )
     }
-    // Of two histories, the result has one, and the other dissents.
+    // Of two histories, the result has one, and the other dissents. So does a changed value, and no
+    // copy outvotes it: only a log from the first write shows who is right.
+    let mayDissent =
+      !trial.oracle.beginsWithFirstWrite
+      && (trial.files.mayHaveChangedValues || trial.sources.contains { $0.relation == .twin })
+    let isDisputed =
+      mayDissent && Set(outcome.openClauses).isSubset(of: ["end", "quorum", "dissent"])
     try choices.hold(
       outcome.grade != .unproven || proven == 0 || trial.files.copiedBackup != nil
-        || trial.cluster.isRestored,
+        || trial.cluster.isRestored || isDisputed,
       "--consistent gives a state that is not proven"
     )
     guard outcome.grade != .unproven || proven > 0 && trial.files.copiedBackup == nil else {

@@ -45,6 +45,10 @@ struct `repair under damage` {
     try RepairLaws.overwrittenRun().sample()
   }
 
+  @Test func `the proof lets no member back without a commit that only one other has`() throws {
+    try RepairLaws.forgottenCommit().sample()
+  }
+
   @Test func `no member is discarded in silence that alone has a key`() throws {
     try RepairLaws.replacedMember().sample()
   }
