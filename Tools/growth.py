@@ -84,6 +84,15 @@ def kubernetes(client: Client, scale: int) -> None:
         before = revision
 
 
+def objects(client: Client, scale: int) -> None:
+    """A million objects of 4 kB for each unit of the scale, compacted once near the end."""
+    count = 20_000 * scale
+    for batch in range(count):
+        revision = client.put([f"/registry/pods/n{batch // 10}/p{batch}-{n}" for n in range(50)], 4_000)
+        if batch == count * 9 // 10:
+            client.call("kv/compaction", revision=revision, physical=True)
+
+
 SHAPES = [tiny_keys, versions, leases, compactions, permissions, segments, kubernetes]
 
 
@@ -96,6 +105,8 @@ def directory(shape: Callable[[Client, int], None], scale: int) -> str:
         os.makedirs(base, exist_ok=True)
         shutil.rmtree(data + ".new", ignore_errors=True)
         flags = ["--unsafe-no-fsync", "--max-wals=0", f"--quota-backend-bytes={16 << 30}"]
+        # A log may be purged only up to a snapshot.
+        flags += ["--snapshot-count=5000"] if shape is objects else []
         server = Server("3.5.1", data + ".new", 24600, options=flags)
         server.start()
         shape(Client(server.client), scale)
