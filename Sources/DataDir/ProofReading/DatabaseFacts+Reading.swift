@@ -1,8 +1,8 @@
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import Histories
-internal import RepairProof
+package import RepairProof
 internal import SchemaFormat
 internal import WALStore
 
@@ -39,10 +39,8 @@ extension DatabaseFacts {
     let faults = report.findings.filter { $0.severity == .error && $0.problem.layer == .bolt }
     isReadable =
       backend?.isWhole == true || !faults.isEmpty && faults.allSatisfy { $0.problem == .orphanRows }
-    // The disk has lost a meta page, and no entry can show whether it has lost further pages.
-    let mayBeMixed =
-      report.findings.contains { $0.problem == .metaStale }
-      && index ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
+    let hasLostPage = report.findings.contains { $0.problem == .metaStale }
+    let mayBeMixed = hasLostPage && report.parts?.wal.map(mayHideOldPage) == true
     isWhole = backend?.isWhole == true && !mayBeMixed && !damage.isDamaged && !damage.hasWrongRows
     hasLostWrites = damage.isMixed || damage.mayBeUnwritten
     spans = damage.isMixed || mayBeMixed ? [] : found.shown
@@ -76,6 +74,18 @@ extension DatabaseFacts {
     guard !damage.isDamaged else { return }
     laterRows = try source.rows(on: backend.newerOrphans.map(\.page))
       .filter { [revision] in $0.sum.main > revision }.sorted { $0.revision < $1.revision }
+  }
+
+  /// Whether a WAL cannot show an old page, on a disk that is known to have lost writes.
+  ///
+  /// It ends before the database. Or it cannot be replayed, and a compaction explains any gap.
+  private func mayHideOldPage(_ wal: WALReport) -> Bool {
+    index ?? 0 > wal.lastValidIndex || compaction.scheduled > 0 && !wal.beginsWithoutDatabase
+  }
+
+  /// Takes away that the pages are of one commit, unless a WAL shows that.
+  package mutating func noteLostWrites(beside wal: WALReport) {
+    if mayHideOldPage(wal) { (isWhole, spans) = (false, []) }
   }
 
   /// Takes away what a finding about this database speaks against.

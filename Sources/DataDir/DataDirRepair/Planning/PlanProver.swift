@@ -105,7 +105,9 @@ struct PlanProver {
     let proof = try plan.take(claim, in: input.pool)
     // Without a link, the next `verify` has nothing that explains the marks in a copied database.
     let isLinked = plan.changes.substitutes.isEmpty || proof.outcome(of: .link) == .holds
-    if proof.outcome(of: .end) == .holds, isLinked { plan.wipedRanges = [] }
+    // Nor does a new WAL show the restore that has brought such marks.
+    let isRestored = try input.pool.all().contains { $0.log?.restoreIndex != nil }
+    if proof.outcome(of: .end) == .holds, isLinked, !isRestored { plan.wipedRanges = [] }
     if !plan.wipedRanges.isEmpty { steps.append(.zeroFreePages(count: plan.wipedRanges.count)) }
     plan.verdict = .repair(steps, promise)
     guard proof.outcome(of: .run) != .undecided else { throw RepairRefusal.noDatabase(nil) }

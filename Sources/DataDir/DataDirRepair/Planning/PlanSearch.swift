@@ -115,7 +115,10 @@ struct PlanSearch {
   /// Lets a member on which etcd serves stay as it is, unless some file shows what it lacks.
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
-    let hasSigns = report.findings.contains { $0.severity > .notice } || !report.digests.isEmpty
+    // After a lost meta page, only another source can do more than the warning of `verify`.
+    let hasSigns =
+      report.findings.contains { $0.severity > .notice && $0.problem != .metaStale }
+      || !report.digests.isEmpty
     guard input.isMended || hasSigns || !related.relatives.isEmpty else { return plan }
     let claim = try prover.claims.claim(of: plan, RepairPromise(report))
     let proof = try plan.take(

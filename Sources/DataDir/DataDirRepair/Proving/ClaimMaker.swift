@@ -84,6 +84,13 @@ struct ClaimMaker {
     let other = try plan.changes.substitutes[path].flatMap { try source(at: $0, in: pool.related) }
     // Only the step back to the commit before patches the database.
     try setBase(to: other ?? (plan.changes.patches[path] == nil ? own : older), into: &claim)
+    // Writes that the disk has lost from the last commit may be missing in the one before, too.
+    if case .database(var facts) = claim.base, other == nil, plan.changes.patches[path] != nil,
+      own.damage.isMixed, let wal = own.report?.parts?.wal
+    {
+      facts.database?.noteLostWrites(beside: wal)
+      claim.base = .database(facts)
+    }
     if case .database(var facts) = claim.base, plan.restoresAgain {
       if facts.database?.contradiction == .databaseUnrestored {
         facts.database?.contradiction = nil

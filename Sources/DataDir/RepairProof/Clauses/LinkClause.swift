@@ -22,7 +22,9 @@ struct LinkClause {
     guard isOfMember, continuesBase(base, database) else { return doubts(about: path) }
     guard baseHolds else {
       // It may be from before the restore that began the WAL.
-      return pool.own.log?.restoreIndex != nil && lacksAllPuts(database) ? doubts(about: path) : nil
+      let isRestored = pool.own.log?.restoreIndex != nil
+      return isRestored && lacks(pool.run.writes, upTo: start.index, database)
+        ? doubts(about: path) : nil
     }
     // Two backups with the same rows may differ in the other buckets.
     if case .restored(_, let isVouchedFor) = pool.claim.base {
@@ -36,11 +38,26 @@ struct LinkClause {
     return [Objection(.lost, .entries(first...start.index), keys: keys)] + doubts(about: path)
   }
 
-  /// Whether no page has a row of the puts that are said to be applied.
-  private func lacksAllPuts(_ database: DatabaseFacts) -> Bool {
-    pool.run.writes[0...start.index].contains { $0.kind == .put }
-      && database.rows.contains(where: \.isPut)
-      && !database.rows.contains { pool.puts.contains($0.content) }
+  /// Whether some writes have a put up to an entry, and no page has the row of any of them.
+  private func lacks(
+    _ writes: ArraySlice<HashedWrite>,
+    upTo index: UInt64,
+    _ database: DatabaseFacts
+  ) -> Bool {
+    let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
+    return writes[0...index].contains { $0.kind == .put } && database.rows.contains(where: \.isPut)
+      && !database.rows.contains { puts.contains($0.content) }
+  }
+
+  /// Whether the WAL beside a database has another term or other members, and none of its rows.
+  private func isStranger(_ database: DatabaseFacts, in source: SourceFacts) -> Bool {
+    guard !pool.claim.setsLogAside, let log = source.log, let index = database.index else {
+      return false
+    }
+    let term = log.entries[index...index].first?.term
+    let hasOtherTerm = term != nil && database.term ?? term != term
+    return (hasOtherTerm || !database.hasMembersOfLog)
+      && lacks(log.writes[...], upTo: index, database)
   }
 
   /// Whether the base lacks the writes before its index, and has one after it: its root page is old.
@@ -62,6 +79,7 @@ struct LinkClause {
       return pool.own.log?.restoreIndex == start.index
         && (isVouchedFor || isConfirmedByMember)
     }
+    guard !isStranger(database, in: base) else { return false }
     guard !pool.run.pieces.isEmpty else { return true }
     if let term = database.term, pool.run.entry(at: start.index)?.term ?? term != term {
       return false
@@ -74,10 +92,9 @@ struct LinkClause {
     guard !crossesRepair else { return isConfirmedByMember }
     // A database belongs with the WAL beside it, and so with every log that shares an entry.
     let isBeside = pool.run.pieces.contains { $0.log.path == base.log?.path }
-    // It does not if it is older than a snapshot there, since etcd commits before it takes one,
-    // or if it has neither the members nor any row of that WAL.
+    // It does not if it is older than a snapshot there, since etcd commits before it takes one.
     if isBeside || pool.sharesEntry(base.log) || base.isOwn && pool.isOfHistory(pool.own),
-      base.snapshotIndex <= start.index, database.hasMembersOfLog || !lacksAllPuts(database)
+      base.snapshotIndex <= start.index
     {
       return true
     }
