@@ -36,6 +36,7 @@ extension RawNode {
     )
     var ready = Ready()
     handOut(&ready)
+    raft.trace(.ready)
     return ready
   }
 

@@ -56,6 +56,9 @@ package struct RawNode: Sendable {
     return events
   }
 
+  /// Returns the steps since the last call, and clears them.
+  package mutating func takeTrace() -> [TracingEvent] { exchange(&raft.tracingEvents, with: []) }
+
   // MARK: Inputs
 
   /// Advances the member's clock by one tick.

@@ -63,6 +63,8 @@ package struct Config: Equatable, Sendable {
   package var electionSeed: UInt64 = 0
   /// Whether events are recorded in ``Raft/events``.
   package var recordsEvents = false
+  /// Whether each step is recorded as a ``TracingEvent``.
+  package var recordsTrace = false
 
   /// Creates the default settings of a member.
   package init(id: UInt64) { self.id = id }

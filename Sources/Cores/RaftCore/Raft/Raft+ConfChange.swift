@@ -29,6 +29,7 @@ extension Raft {
 
   /// Adopts a new membership, then commits, replicates or steps down as needed.
   mutating func adopt(_ changer: ConfChanger) -> ConfState {
+    trace(.applyConfChange(changer.config.voters.incoming.ids))
     tracker.adopt(changer)
     note { .switchedConfiguration($0.tracker.config) }
     let confState = tracker.config.confState

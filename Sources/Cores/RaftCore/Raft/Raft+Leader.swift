@@ -121,14 +121,26 @@ extension Raft {
       note(.droppedOverUncommittedLimit)
       return false
     }
+    if config.recordsTrace { traceAppend(of: copy entries) }
     let newLast = lastIndex + UInt64(entries.count)
     noteUnstable(log.append(entries))
     if config.asyncStorageWrites {
       send(Message(.appResp, to: id, index: newLast))
     } else {
       ownAppends.append(EntryID(term: term, index: newLast))
+      trace { .send($0.ownAcknowledgment(of: $0.lastID)) }
     }
     return true
+  }
+
+  private mutating func traceAppend(of entries: [Entry]) {
+    for entry in entries {
+      if case .success(let change?) = Result(catching: entry.decodedConfChange) {
+        trace(.changeConf(change))
+      } else {
+        trace(.replicate)
+      }
+    }
   }
 
   /// Adds to the size of uncommitted entries; false if that would exceed the limit.

@@ -99,6 +99,7 @@ extension Raft {
   ///
   /// > Source: Raft, §5.4.2.
   mutating func maybeCommit() -> Bool {
+    defer { trace(.commit) }
     let index = tracker.committedIndex
     guard index > log.committed, index <= log.lastIndex else { return false }
     guard log.matches(EntryID(term: term, index: index)) else { return false }
@@ -117,11 +118,17 @@ extension Raft {
     acknowledge(message.index, by: message.from, position)
   }
 
+  /// The response that an element of `ownAppends` stands for.
+  func ownAcknowledgment(of last: EntryID) -> Message {
+    Message(.appResp, to: id, from: id, term: last.term, index: last.index)
+  }
+
   /// Handles the leader's own acknowledgment of a durable append, like a response message.
   mutating func handleOwnAppend(_ last: EntryID) throws(RaftError) {
     guard last.term == term, state == .leader, let own = tracker.progress.position(of: id) else {
-      return try step(Message(.appResp, to: id, from: id, term: last.term, index: last.index))
+      return try step(ownAcknowledgment(of: last))
     }
+    trace { .receive($0.ownAcknowledgment(of: last)) }
     tracker.progress[own].isRecentlyActive = true
     acknowledge(last.index, by: id, own)
   }

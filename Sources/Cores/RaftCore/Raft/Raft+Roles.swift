@@ -38,6 +38,7 @@ extension Raft {
     self.lead = lead
     state = .follower
     note { .becameFollower(term: $0.term) }
+    trace(.becomeFollower)
   }
 
   /// Becomes a candidate in the next term, and votes for itself.
@@ -47,6 +48,7 @@ extension Raft {
     vote = id
     state = .candidate
     note { .becameCandidate(term: $0.term) }
+    trace(.becomeCandidate)
   }
 
   /// Becomes a pre-candidate; term and vote do not change.
@@ -68,6 +70,7 @@ extension Raft {
     reset(term: term)
     lead = id
     state = .leader
+    trace(.becomeLeader)
     if let own = tracker.progress.position(of: id) {
       tracker.progress[own].becomeReplicate()
       tracker.progress[own].isRecentlyActive = true

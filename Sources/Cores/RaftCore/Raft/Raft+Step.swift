@@ -10,6 +10,7 @@ extension Raft {
   package mutating func step(_ message: Message) throws(RaftError) {
     guard message.isInRange else { throw .numberOutOfRange }
     if message.term == 0, message.type.needsTerm { throw .missingTerm(message.type) }
+    trace(.receive(message))
     if message.term > term {
       guard acceptHigherTerm(message) else { return }
     } else if message.term < term, message.term != 0 {

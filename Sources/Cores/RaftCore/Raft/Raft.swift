@@ -68,6 +68,8 @@ package struct Raft: Sendable {
   var readStates: [ReadState] = []
   /// Recorded events, if the configuration enables them.
   package internal(set) var events: [RaftEvent] = []
+  /// Recorded steps, if the configuration enables them.
+  var tracingEvents: [TracingEvent] = []
 
   /// Creates a member from the state in its storage.
   ///
@@ -101,6 +103,8 @@ package struct Raft: Sendable {
         last: $0.log.lastID
       )
     }
+    // For the specification, a start is one step.
+    if config.recordsTrace { tracingEvents = [TracingEvent(.initState, of: self)] }
   }
 
   private mutating func load(_ hardState: HardState) throws(RaftError) {
@@ -156,6 +160,7 @@ package struct Raft: Sendable {
     case .prop, .readIndex: break
     default: message.term = term
     }
+    if config.recordsTrace { tracingEvents.append(TracingEvent(.send(copy message), of: self)) }
     if type.waitsForAppend {
       messagesAfterAppend.append(consume message)
     } else {
@@ -176,6 +181,18 @@ package struct Raft: Sendable {
   @inline(__always)
   mutating func note(_ event: (Raft) -> RaftEvent) {
     if config.recordsEvents { events.append(event(self)) }
+  }
+
+  /// Records a step, if the configuration enables the trace.
+  @inline(__always)
+  mutating func trace(_ action: @autoclosure () -> TracingEvent.Action) {
+    if config.recordsTrace { tracingEvents.append(TracingEvent(action(), of: self)) }
+  }
+
+  /// Records a step that is built from the member's state, if the trace is enabled.
+  @inline(__always)
+  mutating func trace(_ action: (Raft) -> TracingEvent.Action) {
+    if config.recordsTrace { tracingEvents.append(TracingEvent(action(self), of: self)) }
   }
 
   /// Chooses the next random election timeout.
