@@ -31,6 +31,18 @@ struct SimulateTests {
     #expect(outputs[0].hasSuffix("\nagain: assay simulate --raft --seed 11 --steps 200\n"))
   }
 
+  @Test func `--tla writes one trace for each seed, and takes no option of a drawing`() throws {
+    let scratch = try Scratch()
+    let words = ["simulate", "--raft", "--tla", scratch.path("traces"), "--seeds", "3...4"]
+    let run = try Tool.assay(words)
+    #expect(run.status == 0 && run.output.hasPrefix("2 traces for TLC in "), "\(run)")
+    for seed in 3...4 {
+      let trace = try scratch.text("traces/seed-\(seed).ndjson")
+      #expect(trace.hasPrefix(#"{"tag":"trace","event":{"name":"InitState","nid":"1","#))
+    }
+    #expect(try Tool.assay(words + ["--chart"]).status == 16)
+  }
+
   @Test func `existing files are replaced`() throws {
     let scratch = try Scratch()
     let path = "\(scratch.path)/run.txt"

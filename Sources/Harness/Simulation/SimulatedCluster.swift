@@ -75,7 +75,8 @@ package struct SimulatedCluster: ~Copyable {
     brokenLinks = Array(repeating: false, count: members.count * members.count)
   }
 
-  private static func founded(
+  /// Returns the members of a new cluster.
+  static func founded(
     _ settings: ClusterSettings
   ) throws(BrokenRaftLaw) -> [SimulatedMember] {
     let founding = Snapshot(

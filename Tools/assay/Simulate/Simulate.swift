@@ -21,6 +21,9 @@ extension Command {
       with a single run that breaks no law, they show that run. Exits with 4 if a law was
       broken.
 
+      With --tla, the groups do only what the TLA+ specification of etcd's raft models, for 50
+      steps by default. No law is checked: each run is written to DIR/seed-N.ndjson, for TLC.
+
       With --exhaustive nothing is random: in worlds that are small enough, everything that
       can happen is tried, and each state is visited once. The worlds:
       \(ExplorationPlan.worldNames).
@@ -87,6 +90,9 @@ private func simulateGroups(
     throw UsageError("option '--\(option.name)' needs --exhaustive")
   }
   let plan = try SimulationPlan(arguments)
+  if let folder = arguments.text(SimulationPlan.tla) {
+    return try writeModelledRuns(plan, to: folder, arguments, output)
+  }
   let clock = ContinuousClock()
   let start = clock.now
   var report = SimulationReport(plan, running: output)

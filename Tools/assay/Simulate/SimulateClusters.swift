@@ -29,7 +29,8 @@ struct ClusterPlan {
   ///
   /// - Throws: ``UsageError``
   init(_ arguments: ParsedArguments) throws(UsageError) {
-    try arguments.refuse([SimulationPlan.steps] + ExplorationPlan.options, with: "--cluster")
+    let raftOptions = [SimulationPlan.steps, SimulationPlan.tla] + ExplorationPlan.options
+    try arguments.refuse(raftOptions, with: "--cluster")
     let (seconds, secondsMax) = (
       try arguments.integer(Self.seconds) ?? 20, ClusterSimulation.secondsMax
     )

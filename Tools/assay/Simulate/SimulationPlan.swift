@@ -21,12 +21,15 @@ struct SimulationPlan {
   /// shrunk.
   private static let stepCountMax = 100_000_000
   private static let defaultStepCount = 1_000
+  /// TLC needs some seconds for a run of this length, and far more for a long one.
+  private static let defaultModelledStepCount = 50
 
   /// Reads the options.
   ///
   /// - Throws: ``UsageError``
   init(_ arguments: ParsedArguments) throws(UsageError) {
-    let steps = try arguments.integer(Self.steps) ?? Self.defaultStepCount
+    let usual = arguments.has(Self.tla) ? Self.defaultModelledStepCount : Self.defaultStepCount
+    let steps = try arguments.integer(Self.steps) ?? usual
     guard steps <= Self.stepCountMax else {
       throw UsageError("option '--steps' takes at most \(Self.stepCountMax), not \(steps)")
     }
@@ -71,7 +74,7 @@ struct SimulationPlan {
 
 extension SimulationPlan {
   /// Options that cannot be used with `--exhaustive`.
-  static let randomOptions = [nodes, seed, seeds, steps, untilFailure, chart]
+  static let randomOptions = [nodes, seed, seeds, steps, untilFailure, chart, tla]
 
   /// Options that cannot be used with `--shard`.
   static let interactiveOptions = [untilFailure, chart, html, trace]
@@ -87,6 +90,7 @@ extension SimulationPlan {
     "run one seed after the other until a law is broken"
   )
   private static let chart = Option.flag("chart", "draw a single run even if it breaks no law")
+  static let tla = Option.text("tla", "DIR", "write traces for etcd's TLA+ specification")
   static let html = Option.text("html", "FILE", "write a drawing of the run for a browser")
   static let trace = Option.text("trace", "FILE", "write the events of the run as text")
 
