@@ -61,6 +61,29 @@ struct ProgramCheckTests {
     #expect(try check("assay raft node", "--law", "logs", "--replay", String(choices)).status == 0)
   }
 
+  @Test func `shrinking that is cut off says so, and goes on with the printed command`() throws {
+    let program = #"sed -u '/start/s/"vote":[0-9]*/"vote":0/' | assay raft node"#
+    let run = try check(program, "--law", "logs", "--shrink", "0s")
+    #expect(run.status == 4 && run.output.contains("shrinking was cut off after 0 runs"), "\(run)")
+    let command = try #require(run.output.firstMatch(of: /to run it alone: (.*)/)).1
+    let again = try Tool.shell(withAssay("\(command) --shrink 10m"))
+    #expect(again.status == 4 && again.output.contains("after row 4: oneVotePerTerm"), "\(again)")
+    #expect(!again.output.contains("cut off after"), "\(again)")
+  }
+
+  @Test func `a long run says how far it is, and after an interruption what has held`() throws {
+    let scratch = try Scratch()
+    // It interrupts the run after its first remark.
+    let script = """
+      (until grep -qs cases '\(scratch.path("errors"))'; do sleep 0.2; done; kill -INT $$) &
+      exec assay raft check 'assay raft node' --law logs --cases 1000000 2> '\(scratch.path("errors"))'
+      """
+    let run = try Tool.shell(withAssay(script))
+    #expect(try scratch.text("errors").contains(/^logs, law 1 of 1: [\d,]+ of 1,000,000 cases\n/))
+    #expect(run.status == 8 && run.output.contains("held so far  logs: "), "\(run)")
+    #expect(run.output.contains(#/interrupted after [\d,]+ cases?: /#), "\(run)")
+  }
+
   @Test(arguments: [["--replay", "1"], ["--law", "logs", "--replay", "1..x"]])
   func `a case to replay needs its law and its numbers`(options: [String]) throws {
     let run = try Tool.assay(["raft", "check", withAssay("assay raft node")] + options)

@@ -109,9 +109,13 @@ extension Choices {
 }
 
 extension Law {
-  /// Tests the law on the case of a sequence of choices, without shrinking; nil if the law holds.
-  package func replay(_ sequence: [UInt64]) -> Counterexample? {
-    var run = LawRun(self, seed: 0, shrinkRuns: 0)
+  /// Tests the law on the case of a sequence of choices; nil if the law holds.
+  ///
+  /// A case that fails is shrunk until `isOutOfTime` returns true; by default, not at all.
+  package func replay(_ sequence: [UInt64], isOutOfTime: @escaping () -> Bool = { true })
+    -> Counterexample?
+  {
+    var run = LawRun(self, seed: 0, shrinkRuns: .max, isOutOfTime: isOutOfTime)
     return run.trySequence(sequence, of: 0)
   }
 }

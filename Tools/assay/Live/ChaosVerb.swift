@@ -73,7 +73,7 @@ private let kept = Option.text("keep", "DIR", "keep the files of clusters that f
 extension ChaosError: DescribedError {}
 
 extension ParsedArguments {
-  fileprivate func seconds(_ option: Option) throws(UsageError) -> Double? {
+  func seconds(_ option: Option) throws(UsageError) -> Double? {
     guard let text = text(option) else { return nil }
     let units: [Character?: Double] = ["s": 1, "m": 60, "h": 3_600]
     guard let unit = units[text.last], let count = UInt32(text.dropLast()) else {

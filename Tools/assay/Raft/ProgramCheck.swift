@@ -21,6 +21,9 @@ extension Command {
       The laws are logs, reads, snapshots, changes, transfers, stability, and together, which
       mixes them. Each says what its cases have reached. A law whose feature the raft does not
       have is "not tried", and the exit status is then 8. A first raft needs only `--law logs`.
+
+      A long run says every 10 seconds how far it is. After Ctrl-C it says what has held so far,
+      and exits with 8; while a broken law is shrunk, Ctrl-C prints the smallest case so far.
       """,
     arguments: [program],
     options: checkOptions + [picture],
@@ -80,7 +83,12 @@ private let replay = Option.text(
   "CASE",
   "run only the case that a broken law has printed"
 )
-private let checkOptions = [law, cases, seed, replay]
+private let shrinking = Option.text(
+  "shrink",
+  "TIME",
+  "time for shrinking (default: 30s; with --replay, none)"
+)
+private let checkOptions = [law, cases, seed, replay, shrinking]
 
 extension ParsedArguments {
   /// Asks the program a first question; one that cannot answer at all has broken no law.
@@ -90,12 +98,14 @@ extension ParsedArguments {
 }
 
 /// Runs laws for a program until one is broken, and prints the verdicts.
-private struct ProgramCheck {
+private final class ProgramCheck {
   typealias WhenBroken = (_ law: String, Counterexample) throws -> Void
 
   /// Every law runs this many cases before any law runs more.
   private static let firstCaseCount = 100
-  private static let shrinkSeconds = 30.0
+  private static let defaultShrinkSeconds = 30.0
+  /// Seconds between two remarks on how far the run is.
+  private static let progressSeconds = 10.0
 
   private let words: [String]
   private let laws: [CountedLaw]
@@ -104,7 +114,10 @@ private struct ProgramCheck {
   private let caseCount: Int
   private let firstSeed: UInt64
   private let replayed: [UInt64]?
+  /// The time for shrinking; nil if the user has given none.
+  private let shrinkSeconds: Double?
   private let output: Output
+  private var sinceRemark = Stopwatch()
 
   init(_ verb: String, _ all: [CountedLaw], _ arguments: ParsedArguments, _ output: Output) throws {
     let wanted = arguments.texts(law)
@@ -117,6 +130,7 @@ private struct ProgramCheck {
     (laws, isClaimed) = (all.filter { wanted.isEmpty || wanted.contains($0.name) }, !wanted.isEmpty)
     caseCount = try arguments.integer(cases, in: 1...1_000_000_000) ?? 2_000
     firstSeed = arguments.number(seed) ?? 1
+    shrinkSeconds = try arguments.seconds(shrinking)
     replayed = try arguments.text(replay).map { text in
       guard wanted.count == 1 else { throw UsageError("option '--replay' needs one '--law'") }
       return try text.split(separator: ".", omittingEmptySubsequences: false).map {
@@ -129,31 +143,39 @@ private struct ProgramCheck {
   }
 
   func run(whenBroken: WhenBroken = { _, _ in }) throws -> ExitStatus {
+    Interruption.catchSignals()
     if let replayed { return try run(replayed, of: laws[0], whenBroken) }
     var status = ExitStatus.clean
     var open: [(law: CountedLaw, search: GuidedSearch)] = []
     for law in laws {
-      if !isClaimed, let reason = law.lack() {
+      if !isClaimed, !Interruption.hasCome, let reason = law.lack() {
         status = showUntried(law, ["the program seems to lack this feature: \(reason)"])
         continue
       }
       var search = GuidedSearch(law.law, seed: firstSeed)
-      guard try holds(law, &search, upTo: min(caseCount, Self.firstCaseCount), whenBroken) else {
+      let count = min(caseCount, Self.firstCaseCount)
+      guard try holds(law, &search, upTo: count, whenBroken) else {
         return .errorsFound
       }
-      if search.caseCount < caseCount, missing(law, search).isEmpty {
+      if search.caseCount < caseCount, Interruption.hasCome || missing(law, search).isEmpty {
         open.append((law, search))
       } else if showVerdict(law, search) != .clean {
         status = .unreadable
       }
     }
-    if !open.isEmpty {
+    if !open.isEmpty, !Interruption.hasCome {
       output.line("no law is broken in its first \(Self.firstCaseCount) cases; more follow")
       output.flush()
     }
     for (law, var search) in open {
-      guard try holds(law, &search, upTo: caseCount, whenBroken) else { return .errorsFound }
-      _ = showVerdict(law, search)
+      guard try holds(law, &search, upTo: caseCount, whenBroken) else {
+        return .errorsFound
+      }
+      if search.caseCount < caseCount {
+        status = showInterrupted(law, search)
+      } else {
+        _ = showVerdict(law, search)
+      }
     }
     return status
   }
@@ -161,39 +183,53 @@ private struct ProgramCheck {
   private func run(_ choices: [UInt64], of law: CountedLaw, _ whenBroken: WhenBroken) throws
     -> ExitStatus
   {
-    guard let found = law.law.replay(choices) else {
+    guard let found = law.law.replay(choices, isOutOfTime: timer(for: shrinkSeconds ?? 0)) else {
       output.line("this case does not break the law \(law.name)")
       return .clean
     }
     showBroken(law, found)
+    if shrinkSeconds != nil { showCommands(law, found) }
     try whenBroken(law.name, found)
     return .errorsFound
   }
 
-  /// Goes on with a search up to a number of cases; prints the counterexample if one fails.
+  /// Goes on with a search up to a number of cases or an interruption; prints the counterexample if
+  /// a case fails.
   private func holds(
     _ law: CountedLaw,
     _ search: inout GuidedSearch,
-    upTo caseCount: Int,
+    upTo count: Int,
     _ whenBroken: WhenBroken
   ) throws -> Bool {
-    output.progress.begin(law.name, total: caseCount - search.caseCount, in: .things("cases"))
-    while search.caseCount < caseCount {
-      output.progress.advance(by: 1)
-      let watch = Stopwatch()
-      let found = search.tryNextCase(shrinkRuns: 10_000) { watch.seconds > Self.shrinkSeconds }
-      guard let found else { continue }
+    while search.caseCount < count, !Interruption.hasCome {
+      if sinceRemark.seconds >= Self.progressSeconds {
+        sinceRemark = Stopwatch()
+        let place = (laws.firstIndex { $0.name == law.name } ?? 0) + 1
+        output.remark(
+          "\(law.name), law \(place) of \(laws.count): \(grouped(search.caseCount)) of "
+            + countedGrouped(caseCount, "case")
+        )
+      }
+      let isOutOfTime = timer(for: shrinkSeconds ?? Self.defaultShrinkSeconds)
+      guard let found = search.tryNextCase(shrinkRuns: .max, isOutOfTime: isOutOfTime) else {
+        continue
+      }
       showBroken(law, found)
       output.line("found in case \(search.caseCount - 1) of seed \(firstSeed)")
-      // Zeros follow a sequence anyway.
-      let end = found.choices.lastIndex { $0 != 0 }.map { $0 + 1 } ?? 1
-      let choices = found.choices.prefix(end).map(String.init).joined(separator: ".")
-      let again = words + ["--law", law.name, "--replay", choices]
-      output.line("to run it alone: " + again.map(shellWord).joined(separator: " "))
+      showCommands(law, found)
       try whenBroken(law.name, found)
       return false
     }
     return true
+  }
+
+  /// Returns a function that says whether shrinking must end; the time runs from its first call.
+  private func timer(for seconds: Double) -> () -> Bool {
+    var watch: Stopwatch?
+    return {
+      if watch == nil { watch = Stopwatch() }
+      return Interruption.hasCome || watch?.seconds ?? 0 >= seconds
+    }
   }
 
   /// Returns the events that the cases so far should have had, and did not.
@@ -202,10 +238,23 @@ private struct ProgramCheck {
       .map(\.noun)
   }
 
-  private func showVerdict(_ law: CountedLaw, _ search: GuidedSearch) -> ExitStatus {
+  /// Returns the counts of the cases so far, and of their events.
+  private func reach(of law: CountedLaw, _ search: GuidedSearch) -> String {
     let counts = law.events.map { countedGrouped(search.counts[$0.noun] ?? 0, $0.noun) }
-    let reached = "\(countedGrouped(search.caseCount, "case")): \(counts.joined(separator: ", "))"
-    let missing = missing(law, search)
+    return "\(countedGrouped(search.caseCount, "case")): \(counts.joined(separator: ", "))"
+  }
+
+  private func showInterrupted(_ law: CountedLaw, _ search: GuidedSearch) -> ExitStatus {
+    guard search.caseCount > 0 else {
+      return showUntried(law, ["interrupted before its first case"])
+    }
+    output.line(output.painted("held so far", .yellow) + "  \(law.name): \(law.law.statement)")
+    output.line("        interrupted after " + reach(of: law, search))
+    return .unreadable
+  }
+
+  private func showVerdict(_ law: CountedLaw, _ search: GuidedSearch) -> ExitStatus {
+    let (reached, missing) = (reach(of: law, search), missing(law, search))
     guard missing.isEmpty else {
       return showUntried(law, [reached, "no case had any \(missing.joined(separator: " or "))"])
     }
@@ -226,6 +275,20 @@ private struct ProgramCheck {
     output.line(output.painted("broken", .red) + "  \(law.name): \(law.law.statement)")
     for line in found.notes + ["", found.message] { output.line(line) }
     if !found.isRepeatable { output.line("the case failed once, and held when it was repeated") }
+  }
+
+  /// Prints how to run a counterexample again, and how to go on if shrinking was cut off.
+  private func showCommands(_ law: CountedLaw, _ found: Counterexample) {
+    // Zeros follow a sequence anyway.
+    let end = found.choices.lastIndex { $0 != 0 }.map { $0 + 1 } ?? 1
+    let choices = found.choices.prefix(end).map(String.init).joined(separator: ".")
+    let again = words + ["--law", law.name, "--replay", choices]
+    output.line("to run it alone: " + again.map(shellWord).joined(separator: " "))
+    guard !found.isMinimal else { return }
+    output.line(
+      "shrinking was cut off after \(countedGrouped(found.shrinkRunCount, "run")), so a smaller case "
+        + "may fail too; to go on, add `--shrink 10m` to that command"
+    )
   }
 }
 
