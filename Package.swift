@@ -403,7 +403,10 @@ let package = Package(
     ),
     tests("PropertyTesting", system + ["PropertyTesting"]),
     tests("TestedPrograms", ["assay", "laws", "ToolDriver"]),
-    tests("ImplementationLaws", ["assay", "ImplementationLaws", "PropertyTesting", "ToolDriver"]),
+    tests(
+      "ImplementationLaws",
+      ["assay", "ImplementationLaws", "PropertyTesting", "Simulation", "ToolDriver"]
+    ),
     tests("DataDriven", ["DataDriven"]),
     tests("Linearizability", formats + ["Linearizability"]),
     tests("RaftInteraction", ["DataDriven", "RaftInteraction"]),

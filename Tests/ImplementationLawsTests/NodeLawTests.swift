@@ -37,7 +37,7 @@ private final class FaultyNode: RaftNode {
   func ready() throws -> NodeReady {
     var ready = try node.ready()
     if fault == .hidesEntries, !ready.isLeader { ready.entries = [] }
-    if fault == .skipsRequests { ready.committed.removeAll { $0.content == .request(2) } }
+    if fault == .skipsRequests { ready.committed = ready.committed.suffix(1) }
     if fault == .truncatesForNothing, !ready.isLeader, ready.entries.isEmpty {
       ready.truncatedFrom = max(ready.commit, 1) + 1
     }

@@ -36,6 +36,8 @@ package struct Trace: Equatable, Sendable {
     case campaigned(UInt64)
     /// A member received the proposal with this number.
     case proposed(UInt64, UInt64)
+    /// A member received the proposals with these numbers at once.
+    case proposedMany(UInt64, ClosedRange<UInt64>)
     /// A member received a proposal for a membership change.
     case proposedChange(UInt64, String)
     /// A member applied a membership change and now has this configuration.
@@ -174,7 +176,7 @@ extension Trace.Event {
       .asked(let id, _), .answered(let id, _), .crashed(let id, _), .restarted(let id),
       .paused(let id, _), .stalled(let id, _), .compacted(let id, _), .transferred(let id, _),
       .forgot(let id), .isolated(let id), .state(let id, _), .elected(let id, _),
-      .committed(let id, _):
+      .committed(let id, _), .proposedMany(let id, _):
       id
     case .split, .brokeLink, .healed, .waited, .broke: nil
     }
@@ -201,6 +203,8 @@ extension Trace.Event: CustomStringConvertible {
     case .ticked(let id): "\(id) ticks"
     case .campaigned(let id): "\(id) campaigns"
     case .proposed(let id, let number): "\(id) proposes request \(number)"
+    case .proposedMany(let id, let numbers):
+      "\(id) proposes the requests \(numbers.lowerBound) to \(numbers.upperBound)"
     case .proposedChange(let id, let steps): "\(id) proposes the change [\(steps)]"
     case .changed(let id, let config): "\(id) is at \(config)"
     case .asked(let id, let floor): "\(id) asks to read what is committed up to \(floor)"

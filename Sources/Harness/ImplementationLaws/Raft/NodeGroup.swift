@@ -16,6 +16,10 @@ final class NodeGroup {
   private let start: RaftNodeLaws.Start
   private var inputCounts: [Int]
   private(set) var sentCount = 0
+  /// Size of the bodies of all messages so far.
+  private(set) var sentByteCount = 0
+  /// Number of the requests that came in bursts; 0 unless the case is a long one.
+  private(set) var burstRequestCount = 0
   /// Number of the last request or read.
   private(set) var requestCount: UInt64 = 0
   private var isDrawn: Bool
@@ -125,6 +129,7 @@ final class NodeGroup {
         "node \(id) sends to \(message.to), which does not exist"
       )
       sentCount += 1
+      sentByteCount += message.body.utf8.count
       let parcel = Trace.Parcel(
         number: sentCount,
         from: id,
@@ -179,7 +184,19 @@ final class NodeGroup {
     try give(.propose(.request(requestCount)), to: position) { .proposed($0, self.requestCount) }
   }
 
+  /// Proposes new requests of a burst, with one `ready` after all of them.
+  func propose(count: Int, at position: Int) throws {
+    burstRequestCount += count
+    guard count > 1 else { return try propose(position) }
+    let numbers = requestCount + 1...requestCount + UInt64(count)
+    requestCount = numbers.upperBound
+    trace.note(.proposedMany(UInt64(position) + 1, numbers))
+    for number in numbers { try nodes[position]?.handle(.propose(.request(number))) }
+    try collect(position)
+  }
+
   func propose(_ change: NodeEntry.Content, at position: Int) throws {
+    referee.hasProposedChange = true
     try give(.propose(change), to: position) { .proposedChange($0, change.text) }
   }
 

@@ -2,12 +2,19 @@ internal import Simulation
 
 /// What a group without faults must do: serve requests, hand over, and keep its leader.
 struct NodeRecovery {
-  /// Election timeouts within which all running voters must have applied a new request.
-  private static let serviceTimeouts = 100
+  /// A client that waits for the group.
+  private struct Client {
+    /// Number of its first request.
+    let first: UInt64
+    var patience: NodePatience
+    /// Whom it has asked last, and when.
+    var asked: (leader: Int, tick: Int)?
+
+    init(_ group: NodeGroup) { (first, patience) = (group.requestCount + 1, NodePatience(group)) }
+  }
+
   /// Election timeouts within which a leader that is cut off must step down.
   private static let stepDownTimeouts = 10
-  /// Nodes that exchange messages without progress would need minutes to reach the last tick.
-  private static let messageCountMax = 50_000
 
   private let parts: Set<RaftNodeLaws.Part>
   private let group: NodeGroup
@@ -34,34 +41,65 @@ struct NodeRecovery {
   }
 
   /// Lets time pass until all running voters have applied a new request; returns their leader.
-  ///
-  /// A client asks each new leader, and asks again after each election timeout.
   @discardableResult
   func serve() throws -> Int {
-    let (first, sentCount) = (group.requestCount + 1, group.sentCount)
-    var (tick, asked) = (0, nil as (leader: Int, tick: Int)?)
-    while tick < Self.serviceTimeouts * timeout, group.sentCount < sentCount + Self.messageCountMax
-    {
-      if tick == 2 * timeout { group.stopDrawing() }
-      try group.pass()
-      tick += 1
-      guard let leader = group.leader else { continue }
-      if asked.map({ $0.leader != leader || tick >= $0.tick + timeout }) ?? true {
-        asked = (leader, tick)
-        // A new node may ignore a snapshot whose configuration does not include it.
-        if parts.contains(.changes) { try group.compact(leader) }
-        try group.propose(leader)
-        if parts.contains(.reads) { try group.read(leader) }
-        try group.exchangeMessages(rounds: 8)
-      }
-      if group.leader == leader, obstacle(toRequestsFrom: first) == nil { return leader }
+    var client = Client(group)
+    while true { if let leader = try pass(&client) { return leader } }
+  }
+
+  /// Does the same as long as the group is in states in which it must serve; nil once it is not.
+  func serve(while mustServe: () -> Bool) throws -> Int? {
+    var client = Client(group)
+    while mustServe() { if let leader = try pass(&client) { return leader } }
+    return nil
+  }
+
+  /// Lets one tick pass; returns the leader if the group has served.
+  ///
+  /// A client asks each new leader, and asks again after each election timeout.
+  private func pass(_ client: inout Client) throws -> Int? {
+    guard !client.patience.isOver else {
+      throw BrokenRaftLaw(
+        .liveness,
+        "after \(client.patience) without faults, "
+          + (obstacle(toRequestsFrom: client.first) ?? "the leader still changes")
+      )
     }
-    let messages = group.sentCount - sentCount
-    throw BrokenRaftLaw(
-      .liveness,
-      "after \(tick / timeout) election timeouts and \(messages) messages without faults, "
-        + (obstacle(toRequestsFrom: first) ?? "the leader still changes")
-    )
+    if client.patience.tickCount == 2 * timeout { group.stopDrawing() }
+    try group.pass()
+    client.patience.tick()
+    guard let leader = group.leader else { return nil }
+    let tick = client.patience.tickCount
+    if client.asked.map({ $0.leader != leader || tick >= $0.tick + timeout }) ?? true {
+      client.asked = (leader, tick)
+      let isOwed = owedRequest(of: leader) != nil
+      // A new node may ignore a snapshot whose configuration does not include it.
+      if parts.contains(.changes) { try group.compact(leader) }
+      if !isOwed { try group.propose(leader) }
+      if parts.contains(.reads) { try group.read(leader) }
+      try group.exchangeMessages(rounds: 8)
+    }
+    return group.leader == leader && obstacle(toRequestsFrom: client.first) == nil ? leader : nil
+  }
+
+  /// Returns the last entry of a leader if it is a request of its term that a running voter has not
+  /// applied.
+  ///
+  /// The leader must bring that about by itself. A further request would hide it if it does not.
+  private func owedRequest(of leader: Int) -> NodeEntry? {
+    let disk = group.referee.records[leader].disk
+    guard let last = disk.entries.last, last.content.isRequest, last.term == disk.term else {
+      return nil
+    }
+    return laggard(before: last.index) == nil ? nil : last
+  }
+
+  /// Returns the position of a running voter that has not applied an entry.
+  private func laggard(before index: UInt64) -> Int? {
+    group.nodes.indices.first {
+      group.referee.voters.contains(UInt64($0) + 1) && group.nodes[$0] != nil
+        && group.referee.records[$0].applied < index
+    }
   }
 
   /// Returns what keeps the group from having served one of the latest requests; nil for nothing.
@@ -71,7 +109,8 @@ struct NodeRecovery {
       let running = group.nodes.indices.filter { group.nodes[$0] != nil }.map { $0 + 1 }
       return "none of the nodes \(running) leads"
     }
-    guard let index = referee.index(ofRequestFrom: first) else {
+    let owed = owedRequest(of: leader).flatMap { $0.index <= referee.commit ? $0.index : nil }
+    guard let index = referee.index(ofRequestFrom: first) ?? owed else {
       let last = referee.records[leader].disk.last
       let behind = group.nodes.indices.filter {
         group.nodes[$0] != nil && referee.records[$0].disk.last != last
@@ -79,10 +118,10 @@ struct NodeRecovery {
       return "leader \(leader + 1) has committed no new request"
         + (behind.isEmpty ? "" : "; the nodes \(behind.map { $0 + 1 }) are stuck behind its log")
     }
-    for id in referee.snapshot(at: index).voters.sorted() where id <= group.nodes.count {
-      let record = referee.records[Int(id) - 1]
-      guard group.nodes[Int(id) - 1] != nil, record.applied < index else { continue }
-      return "node \(id) is stuck: it has applied entry \(record.applied) and its log ends at "
+    if let position = laggard(before: index) {
+      let record = referee.records[position]
+      return
+        "node \(position + 1) is stuck: it has applied entry \(record.applied) and its log ends at "
         + "\(record.disk.last.index), but leader \(leader + 1) has committed \(index)"
     }
     // A raft that answers no read at all does not have reads, which the counts show.

@@ -22,7 +22,9 @@ extension NodeReferee {
     }
     let truncation = ready.snapshot == nil ? ready.truncatedFrom : nil
     let start = min(truncation ?? .max, ready.entries.first?.index ?? .max)
-    record.disk.entries.removeAll { $0.index >= start }
+    while let last = record.disk.entries.last, last.index >= start {
+      record.disk.entries.removeLast()
+    }
     for entry in ready.entries { try append(entry, to: &record.disk, of: id) }
     let end =
       start > record.disk.snapshot.index ? record.disk.last.index : ready.entries.last?.index
@@ -143,7 +145,8 @@ extension NodeReferee {
       "node \(id) commits \(disk.commit), but its log ends at \(disk.last.index)"
     )
     guard disk.commit > before.disk.commit else { return }
-    for entry in disk.entries where entry.index > before.disk.commit && entry.index <= disk.commit {
+    let memberships = disk.commit > commit ? memberships(of: disk, after: before) : []
+    for entry in (before.disk.commit + 1...disk.commit).compactMap(disk.entry) {
       guard entry.index > commit else {
         let other = commits[Int(entry.index) - 2].entry
         try checkLaw(
@@ -153,7 +156,6 @@ extension NodeReferee {
         )
         continue
       }
-      let memberships = memberships(of: disk, after: before)
       let holders = nodes { $0.has(entry) }
       try checkLaw(
         .committedIsDurable,
@@ -167,7 +169,7 @@ extension NodeReferee {
           || isSafe(entry, ofEarlierTermIn: disk, memberships),
         "node \(id) in term \(disk.term) is the first to commit \(entry.text), without an entry of its own term"
       )
-      commits.append((entry, disk.term))
+      noteCommit(of: entry, in: disk.term)
     }
   }
 

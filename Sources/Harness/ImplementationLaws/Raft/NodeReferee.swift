@@ -33,7 +33,11 @@ struct NodeReferee {
   /// The nodes; the one at position *i* has id *i + 1*.
   private(set) var records: [Record]
   /// The committed entries from index 2 on, each with the term in which it was committed.
-  var commits: [(entry: NodeEntry, term: UInt64)] = []
+  private(set) var commits: [(entry: NodeEntry, term: UInt64)] = []
+  /// The voters after the last committed entry.
+  private(set) var voters: Set<UInt64>
+  /// Number of committed entries that have changed the voters.
+  private(set) var changeCount = 0
   private let founders: Set<UInt64>
   /// All entries that any node has written, each with the term of the entry before it.
   var entries: [Place: (entry: NodeEntry, previousTerm: UInt64)] = [:]
@@ -54,9 +58,12 @@ struct NodeReferee {
   var overwrittenCount = 0
   /// Number of snapshots that nodes have installed.
   var installedCount = 0
+  /// Whether any node was asked for a change of the voters.
+  var hasProposedChange = false
 
   init(nodeCount: Int, voterCount: Int) {
     founders = Set(1...UInt64(voterCount))
+    voters = founders
     let founded = NodeDisk(founders: founders)
     records = (0..<nodeCount).map {
       $0 < voterCount ? Record(disk: founded, applied: 1) : Record(disk: NodeDisk(), applied: 0)
@@ -68,16 +75,6 @@ struct NodeReferee {
 
   /// Number of terms that had a leader.
   var electionCount: Int { leaders.count }
-
-  /// Number of committed entries that have changed the voters.
-  var changeCount: Int {
-    var voters = founders
-    return commits.count { commit in
-      guard let changed = commit.entry.changing(voters) else { return false }
-      voters = changed
-      return true
-    }
-  }
 
   /// Whether some node has led a term.
   func hasLeader(in term: UInt64) -> Bool { leaders[term] != nil }
@@ -99,6 +96,13 @@ struct NodeReferee {
   mutating func ask(read number: UInt64) -> UInt64 {
     readFloors[number] = lastServedIndex
     return lastServedIndex
+  }
+
+  /// Notes that the next entry is committed, and in which term.
+  mutating func noteCommit(of entry: NodeEntry, in term: UInt64) {
+    commits.append((entry, term))
+    guard let changed = entry.changing(voters) else { return }
+    (voters, changeCount) = (changed, changeCount + 1)
   }
 
   mutating func crash(_ position: Int) {
@@ -212,14 +216,13 @@ struct NodeReferee {
 
   /// Returns the configurations that a node may have used since its previous `ready`.
   func memberships(of disk: NodeDisk, after before: Record) -> [Set<UInt64>] {
-    [before.disk, disk].flatMap { disk in
-      var all = [disk.snapshot.voters]
-      for entry in disk.entries {
-        guard let next = entry.changing(all[all.count - 1]) else { continue }
-        all = entry.index <= before.applied ? [next] : all + [next]
-      }
-      return all
+    let written = [before.disk, disk].flatMap { $0.configurations(from: before.applied) }
+    guard hasProposedChange, before.isLeader, before.disk.term < disk.term else {
+      return written
     }
+    // A deposed leader may have appended a change, used it, and lost it before it was written.
+    let ids = 1...UInt64(records.count)
+    return written + written.flatMap { voters in ids.map { voters.symmetricDifference([$0]) } }
   }
 
   // MARK: State machines

@@ -11,7 +11,6 @@ struct NodeRun {
   private let choices: Choices
   private let part: RaftNodeLaws.Part
   private let steps: NodeSteps
-  private var hasRemoval = false
 
   init(
     _ part: RaftNodeLaws.Part,
@@ -38,12 +37,14 @@ struct NodeRun {
   /// Runs the history, and counts what has happened in it.
   ///
   /// - Throws: ``BrokenRaftLaw``, or the error of a node.
-  mutating func run() throws {
+  func run() throws {
     try group.startAll()
     try choices.steps(planned: Self.stepCount) { done in
       group.beginStep()
       try perform(steps.next(in: group))
-      if done < Self.visitedStepCount, let state = group.abstractState { choices.visit(state) }
+      // If the search went on from long cases, it would spend most of its time on them.
+      guard done < Self.visitedStepCount, group.burstRequestCount == 0 else { return }
+      if let state = group.abstractState { choices.visit(state) }
     }
     group.beginStep()
     var recovery = NodeRecovery(steps.parts, group)
@@ -51,7 +52,7 @@ struct NodeRun {
     for event in part.events { choices.count(event.noun, recovery.count(of: event)) }
   }
 
-  private mutating func perform(_ step: NodeStep) throws {
+  private func perform(_ step: NodeStep) throws {
     let node = step.node
     if let side = step.side { group.split(UInt64(side)) }
     try addLoad()
@@ -66,6 +67,9 @@ struct NodeRun {
     case .propose: for _ in 0...step.other / 2 { try group.propose(node) }
     case .crash: group.crash(node)
     case .restart: try group.startAll()
+    case .burst: try step.burst?.send(to: node, of: group)
+    // The one answer of a leader to hundreds of messages could be too long for the pipe.
+    case .batch where group.burstRequestCount > 0 && group.referee.records[node].isLeader: break
     case .batch: try group.keepBusy(node == step.other || group.busy != nil ? nil : node)
     case .read: try group.read(node)
     case .compact: try group.compact(node)
@@ -73,9 +77,7 @@ struct NodeRun {
     case .add: try group.propose(.add(UInt64(step.other) + 1), at: node)
     // Node 1 stays, so that there is always a voter.
     case .remove where step.other == 0: break
-    case .remove:
-      hasRemoval = true
-      try group.propose(.remove(UInt64(step.other) + 1), at: node)
+    case .remove: try group.propose(.remove(UInt64(step.other) + 1), at: node)
     case .deliverOne:
       guard let place = group.network.transit.lastIndex(where: { $0.to == node }) else { break }
       try group.deliver(group.network.transit.remove(at: place))
@@ -168,11 +170,34 @@ struct NodeRun {
     }
   }
 
+  /// Lets a follower fall behind a long log, and loses messages while it catches up.
+  ///
+  /// Few steps lose a part of a large snapshot or of many pages, and keep the leader.
+  private func disturbCatchUp(of follower: Int, _ dice: Dice) throws {
+    guard let leader = group.leader, leader != follower else { return }
+    try group.startAll()
+    group.split(1 << follower)
+    try group.propose(leader)
+    try group.pass(ticks: 2)
+    if steps.parts.contains(.snapshots) { try group.compact(leader) }
+    group.split(0)
+    for _ in 0..<3 {
+      try group.tick(leader)
+      for _ in 0..<6 {
+        group.withhold { dice.oneIn(4) ? .lost : nil }
+        try group.exchangeMessages(rounds: 1)
+      }
+    }
+  }
+
   private func recover(_ recovery: inout NodeRecovery) throws {
     let (servesWithMajority, first) = (choices.chance(1, in: 3), steps.position())
     group.split(0)
     (group.network.delaysAtPartitions, group.network.repeats) = (false, false)
     try group.keepBusy(nil)
+    if group.burstRequestCount > 0 {
+      try disturbCatchUp(of: first, Dice(seed: choices.below(1 << 8)))
+    }
     let count = group.nodes.count
     let hasFixedVoters = !steps.parts.contains(.changes)
     if servesWithMajority, hasFixedVoters, count > 2 {
@@ -190,8 +215,15 @@ struct NodeRun {
       try group.release(from: other, to: first)
       try group.release(from: first, to: other)
     }
-    // A group can wait for ever for a node that knows of its own removal.
-    guard !hasRemoval else { return try group.pass(ticks: 3) }
-    try recovery.useFeature(of: try recovery.serve())
+    if hasFixedVoters { return try recovery.useFeature(of: try recovery.serve()) }
+    let changed = ChangedGroupRecovery(group, recovery)
+    // The removed nodes get some time to do harm before they are shut down.
+    try group.pass(ticks: 3)
+    guard let leader = try changed.serve() else { return }
+    if servesWithMajority {
+      try changed.serveWithBareMajority(after: leader)
+    } else {
+      try changed.removeFollowers()
+    }
   }
 }

@@ -5,7 +5,7 @@ struct NodeStep {
   /// What happens to a node; the simpler actions come first.
   enum Action: CaseIterable {
     case campaign, heartbeat, propose, crash, restart, read, compact, add, remove, transfer
-    case deliverOne, release, batch, pass, elect
+    case deliverOne, release, batch, pass, elect, burst
   }
 
   /// What becomes of messages that are not delivered in time.
@@ -22,13 +22,15 @@ struct NodeStep {
   var fate: Fate
   /// Seed of the faults that strike single messages in these rounds; 0 for no such faults.
   var noise: UInt64
+  /// The requests of a burst; nil for any other action.
+  var burst: NodeBurst?
 }
 
 /// Draws the steps of one case.
 ///
 /// Each step has the same seven draws, and each draw has the same meaning in every state and in a
 /// group of any size. The state changes only the odds. So a step keeps its meaning when shrinking
-/// removes other steps, or a node.
+/// removes other steps, or a node. A burst has two more draws after them.
 struct NodeSteps {
   /// The kinds of faults; each case switches on only some of them.
   enum Fault: CaseIterable {
@@ -111,7 +113,8 @@ struct NodeSteps {
       side: side,
       rounds: rounds,
       fate: fate,
-      noise: noise
+      noise: noise,
+      burst: action == .burst ? NodeBurst(choices) : nil
     )
   }
 
@@ -124,24 +127,29 @@ struct NodeSteps {
   private func weight(of action: NodeStep.Action, in group: NodeGroup, isFresh: Bool) -> Int {
     func with(_ fault: Fault, _ weight: Int) -> Int { faults.contains(fault) ? weight : 0 }
     func of(_ own: RaftNodeLaws.Part, _ weight: Int) -> Int { parts.contains(own) ? weight : 0 }
-    let boost = isFresh ? 2 : 1
-    return switch action {
-    case .elect: group.leader == nil ? 60 : 16
-    case .campaign: 4
-    case .heartbeat: 6
-    case .propose: 10
-    case .crash: with(.crashes, 3)
-    case .restart: with(.crashes, group.nodes.contains { $0 == nil } ? 12 : 1)
-    case .read: of(.reads, 8 * boost)
-    case .compact: of(.snapshots, 8) + of(.changes, 3)
-    case .add: of(.changes, 6 * boost)
-    case .remove: of(.changes, 3 * boost)
-    case .transfer: of(.transfers, 8)
-    case .deliverOne: with(.reordering, 4)
-    case .release: max(with(.delays, 6 * boost), with(.repeats, 6 * boost))
-    case .batch: with(.batches, 2)
-    case .pass: with(.timeouts, 2)
-    }
+    let (boost, isLong) = (isFresh ? 2 : 1, group.burstRequestCount > 0)
+    let weight =
+      switch action {
+      case .burst: isLong && group.leader != nil ? 2 : 0
+      // What a leader has got wrong in a long log, the next one would forget.
+      case .elect: group.leader == nil ? 60 : isLong ? 4 : 16
+      case .campaign: isLong ? 1 : 4
+      case .heartbeat: 6
+      case .propose: 10
+      case .crash: with(.crashes, 3)
+      case .restart: with(.crashes, group.nodes.contains { $0 == nil } ? 12 : 1)
+      case .read: of(.reads, 8 * boost)
+      case .compact: of(.snapshots, 8) + of(.changes, 3)
+      case .add: of(.changes, 6 * boost)
+      case .remove: of(.changes, 3 * boost)
+      case .transfer: of(.transfers, 8)
+      case .deliverOne: with(.reordering, 4)
+      case .release: max(with(.delays, 6 * boost), with(.repeats, 6 * boost))
+      case .batch: with(.batches, 2)
+      case .pass: with(.timeouts, 2)
+      }
+    // About one case in 25 gets a first burst, and then further ones are likely.
+    return action == .burst ? max(16 * weight, 1) : 16 * weight
   }
 
   private func weight(ofNode node: Int, for action: NodeStep.Action, in group: NodeGroup) -> Int {
@@ -158,7 +166,7 @@ struct NodeSteps {
     case .crash, .compact, .release: return record.isLeader ? 5 : 1
     // Only a leader that was deposed without knowing it can give a stale answer.
     case .read where record.isLeader && node != group.leader: return 48
-    case .heartbeat, .propose, .read, .add, .remove, .transfer:
+    case .heartbeat, .propose, .read, .add, .remove, .transfer, .burst:
       return node == group.leader ? 24 : record.isLeader ? 12 : 1
     }
   }

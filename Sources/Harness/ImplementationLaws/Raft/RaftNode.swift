@@ -180,6 +180,16 @@ extension NodeDisk {
     index == snapshot.index ? snapshot.term : entry(at: index)?.term
   }
 
+  /// Returns the voters after an applied entry, and after each later change up to an index.
+  func configurations(from applied: UInt64, upTo end: UInt64 = .max) -> [Set<UInt64>] {
+    var all = [snapshot.voters]
+    for entry in entries where entry.index <= end {
+      guard let next = entry.changing(all[all.count - 1]) else { continue }
+      all = entry.index <= applied ? [next] : all + [next]
+    }
+    return all
+  }
+
   /// Whether the log has a committed entry, or a snapshot that contains it.
   func has(_ entry: NodeEntry) -> Bool {
     entry.index <= snapshot.index || term(at: entry.index) == entry.term

@@ -48,6 +48,9 @@ public enum RaftNodeLaws {
     /// The parts that a raft may lack.
     static let optional = allCases.filter { $0.feature != nil }
 
+    /// Highest number of rows of a picture in text; a long case has thousands.
+    private static let rowMax = 400
+
     private var statement: String {
       switch self {
       case .logs: "nodes elect one leader a term and apply the same entries, through any faults"
@@ -97,7 +100,9 @@ public enum RaftNodeLaws {
         guard let (error, chart) = failure(choices, session, isDrawn: choices.keepsNotes) else {
           return
         }
-        choices.note((chart().lines() + session.errorReport()).joined(separator: "\n"))
+        choices.note(
+          (chart().lines(rowMax: Self.rowMax) + session.errorReport()).joined(separator: "\n")
+        )
         throw error is BrokenRaftLaw ? Falsified("\(error)") : error
       }
     }
@@ -106,7 +111,7 @@ public enum RaftNodeLaws {
     package func failure(_ choices: Choices, _ session: Session, isDrawn: Bool = true) -> (
       error: any Error, chart: () -> Chart
     )? {
-      var run = NodeRun(self, choices, session, isDrawn: isDrawn)
+      let run = NodeRun(self, choices, session, isDrawn: isDrawn)
       do {
         try run.run()
         return nil

@@ -64,6 +64,9 @@ package final class ReferenceNode: RaftNode {
       )
       if ready.mustSync, let state = ready.hardState { synced = (state.term, state.vote) }
       if let snapshot = ready.snapshot {
+        guard snapshot.value.data == state(at: snapshot.index) else {
+          throw Falsified("node \(node.id) installs a damaged snapshot of entry \(snapshot.index)")
+        }
         all.snapshot = NodeSnapshot(
           index: snapshot.index,
           term: snapshot.id.term,
@@ -96,11 +99,17 @@ private func number(_ digits: [UInt8]) -> UInt64 {
   UInt64(String(decoding: digits, as: UTF8.self)) ?? 0
 }
 
+/// Returns the data of a snapshot; it grows with the index, so that long cases have large snapshots.
+private func state(at index: UInt64) -> [UInt8] {
+  (0..<min(index, 4_096) * 16).map { UInt8(truncatingIfNeeded: index &+ $0 % 251) }
+}
+
 extension Snapshot {
   fileprivate convenience init(_ snapshot: NodeSnapshot) {
     self.init(
       id: EntryID(term: snapshot.term, index: snapshot.index),
-      confState: ConfState(voters: snapshot.voters.sorted())
+      confState: ConfState(voters: snapshot.voters.sorted()),
+      data: state(at: snapshot.index)
     )
   }
 }

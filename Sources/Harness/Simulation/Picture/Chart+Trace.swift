@@ -67,6 +67,8 @@ struct ChartDrawing {
     case .ticked(let id): quiet(id, .tick, "tick", detail)
     case .campaigned(let id): note(id, .input, "campaigns", detail)
     case .proposed(let id, let number): note(id, .input, "proposes #\(number)", detail)
+    case .proposedMany(let id, let numbers):
+      note(id, .input, "proposes #\(numbers.lowerBound)–\(numbers.upperBound)", detail)
     case .proposedChange(let id, let steps): note(id, .input, "proposes [\(steps)]", detail)
     case .changed(let id, let config): note(id, .change, "\(config)", detail)
     case .asked(let id, let floor): note(id, .input, "reads, must see \(floor)", detail)
