@@ -20,7 +20,8 @@ struct TracingTests {
     let events = group[1].takeTrace()
     #expect(
       events.map(\.action) == [
-        .initState, .becomeCandidate, .send(vote), .ready, .receive(vote), .becomeLeader,
+        .initState, .receive(Message(.hup)), .becomeCandidate, .send(vote), .ready, .receive(vote),
+        .becomeLeader,
         .replicate, .send(acknowledgment), .ready, .receive(acknowledgment), .commit, .ready,
       ]
     )
@@ -36,7 +37,7 @@ struct TracingTests {
     let change = ConfChangeV2([ConfChangeSingle(.addNode, 4)])
     for _ in 0..<2 { try group.with(1) { try $0.propose(change) } }
     let appends = group[1].takeTrace().map(\.action).filter {
-      if case .send = $0 { false } else { true }
+      $0 == .replicate || $0 == .changeConf(change)
     }
     #expect(appends == [.changeConf(change), .replicate])
   }

@@ -184,7 +184,8 @@ struct NodeRun {
     for _ in 0..<3 {
       try group.tick(leader)
       for _ in 0..<6 {
-        group.withhold { dice.oneIn(4) ? .lost : nil }
+        let hasLarge = group.network.transit.contains { $0.message.body.utf8.count > 512 }
+        group.withhold { dice.oneIn(hasLarge ? 2 : 8) ? .lost : nil }
         try group.exchangeMessages(rounds: 1)
       }
     }
