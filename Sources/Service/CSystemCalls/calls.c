@@ -29,7 +29,8 @@ void return_large_blocks(int byte_count) {
 #endif
 }
 
-int start_child(char *const *words, const int *streams, int is_bound, int has_group) {
+int start_child(char *const *words, const int *streams, int is_bound, int has_group,
+                int gate_socket) {
   pid_t child = fork();
   if (child > 0 && has_group) setpgid(child, child);
   if (child != 0) return child;
@@ -39,6 +40,7 @@ int start_child(char *const *words, const int *streams, int is_bound, int has_gr
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);
   signal(SIGPIPE, SIG_DFL);
+  if (gate_socket >= 0) send_new_gate(gate_socket);
   for (int number = 0; number < 3; number++) dup2(streams[number], number);
   execvp(words[0], words);
   complain(words[0]);

@@ -25,32 +25,48 @@ package final class ChildProcess {
     case kill, terminate, stop, resume
   }
 
+  /// Where its calls to the disk and its output wait; nil if it has no gate.
+  package let gate: CallGate?
+
   private let id: pid_t
   /// Whether it has a process group of its own.
   private let hasGroup: Bool
   private var known: Ending?
 
   /// Starts a program that appends its output to a file, and does not outlive the calling thread.
-  package convenience init(_ words: [String], log path: String) throws(FileError) {
+  ///
+  /// If it is gated and the kernel allows that, it runs only as long as its ``gate`` is served.
+  package convenience init(_ words: [String], log path: String, isGated: Bool = false)
+    throws(FileError)
+  {
     let none = try Descriptor.open("/dev/null", O_RDONLY).orThrow("/dev/null", "open")
     let log = try Descriptor.open(path, O_WRONLY | O_CREAT | O_APPEND, mode: 0o600).orThrow(
       path,
       "open"
     )
-    try self.init(words, streams: [none, log, log], isBound: true)
+    try self.init(words, streams: [none, log, log], isBound: true, isGated: isGated)
   }
 
-  init(_ words: [String], streams: [Descriptor], isBound: Bool, hasGroup: Bool = true)
-    throws(FileError)
-  {
+  init(
+    _ words: [String],
+    streams: [Descriptor],
+    isBound: Bool,
+    hasGroup: Bool = true,
+    isGated: Bool = false
+  ) throws(FileError) {
     self.hasGroup = hasGroup
+    var sockets = isGated ? try CallGate.socketPair().orThrow(words.first ?? "", "start") : []
+    let socket = sockets.last?.number ?? -1
     let texts = unsafe words.map { unsafe strdup($0.systemPath) } + [nil]
     defer { for place in words.indices { unsafe free(texts[place]) } }
     let started = retryingInterrupts {
-      unsafe start_child(texts, streams.map(\.number), isBound ? 1 : 0, hasGroup ? 1 : 0)
+      unsafe start_child(texts, streams.map(\.number), isBound ? 1 : 0, hasGroup ? 1 : 0, socket)
     }
     withExtendedLifetime(streams) {}
     id = try started.orThrow(words.first ?? "", "start")
+    // While this process has the child's end open, it would not notice that no gate comes.
+    _ = sockets.popLast()
+    gate = sockets.first.flatMap(CallGate.init)
   }
 
   deinit { kill() }

@@ -59,7 +59,28 @@ unsigned long getauxval(unsigned long type);
 /// `streams` become its standard input, output and error. With `is_bound`, the kernel kills it when
 /// the calling thread ends. If it cannot be executed, it says so and ends with status 127.
 /// With `has_group`, it gets a process group of its own, and then cannot read the terminal.
-int start_child(char *const *words, const int *streams, int is_bound, int has_group);
+/// Unless `gate_socket` is -1, it first calls `send_new_gate` with that socket.
+int start_child(char *const *words, const int *streams, int is_bound, int has_group,
+                int gate_socket);
+
+/// Makes some system calls of this process and its children wait at a gate, and sends the gate's
+/// descriptor through a socket. Where the kernel has no such gates, it only closes the socket.
+void send_new_gate(int socket);
+
+/// Returns the descriptor that `send_new_gate` has sent, or -1.
+int receive_gate(int socket);
+
+/// What a call at a gate does: `pwrite`, a sync, a rename, or a write to standard output or error.
+static const int GATED_WRITE = 0, GATED_SYNC = 1, GATED_RENAME = 2, GATED_OUTPUT = 3;
+
+/// Takes the next call that waits at a gate; returns what it does, or -1 if none waits.
+///
+/// `text` gets the path of its file, the new path of a rename, or the start of the output; it ends
+/// with a zero, and is empty if this process may not look into the other.
+int take_gated_call(int gate, uint64_t *id, char *text, unsigned long byte_count);
+
+/// Lets a call go on, unless its thread has ended.
+void pass_gated_call(int gate, uint64_t id);
 
 /// Lets `free` give each block of some size back to the system at once.
 void return_large_blocks(int byte_count);
