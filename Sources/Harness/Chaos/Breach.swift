@@ -20,6 +20,8 @@ package struct Breach: Equatable, Sendable {
 ///
 /// > Source: etcd's changelogs of 3.4 to 3.6, and the table in `tests/robustness/README.md`.
 package enum KnownBug: Int, CaseIterable, Sendable {
+  /// A start that installs a snapshot from the leader goes on with the database that it has closed.
+  case closedDatabase = 13501
   /// The consistent index is saved before the rows of its entry.
   case skippedEntry = 13766
   /// An entry is applied before it is in the log.
@@ -32,6 +34,12 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case earlyProgress = 15220
   /// After a snapshot from the leader, synced watchers resume from an old revision.
   case repeatedEvents = 15271
+  /// A watcher that cannot be told of a compaction, because its queue is full, is moved on instead.
+  case starvedWatch = 17529
+  /// A start counts the revision from the rows, which an unfinished compaction has removed.
+  case lostRevision = 17780
+  /// A newer snapshot from the leader removes the file of one that is not yet installed.
+  case releasedSnapshot = 18055
   /// A compaction drops the tombstones at its revision.
   case lostDeletion = 18089
   /// A member at which no client waits skips the reads of a transaction, and so misses their errors.
@@ -40,6 +48,19 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case lostFirstDeletion = 19179
   /// A snapshot from the leader moves watchers of a future revision to the current one.
   case earlyEvents = 20221
+  /// A defragmentation renames its copy of the old database over the one from the leader.
+  case replacedDatabase = 20271
+  /// A repeated request for the read index has its old id, so an old heartbeat confirms later reads.
+  case staleRead = 20418
+
+  /// Finds the bug by which a member ends with a message.
+  init?(lastMessage: String) {
+    switch lastMessage {
+    case "panic: assertion failed: tx closed": self = .closedDatabase
+    case "failed to open snapshot backend": self = .releasedSnapshot
+    default: return nil
+    }
+  }
 
   /// Its issue, such as `etcd#13766`.
   package var name: String { "etcd#\(rawValue)" }
@@ -47,32 +68,44 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   /// What goes wrong.
   package var summary: String {
     switch self {
+    case .closedDatabase:
+      "after a kill during a snapshot from the leader, a member panics at its start"
     case .skippedEntry: "after a kill, a member skips an entry"
     case .unwrittenEntry: "a lone member acknowledges a write before its log has it"
     case .stalePermissions: "after a snapshot from the leader, a member has its old permissions"
     case .staleIndex: "after a kill that follows a defragmentation, a member applies entries twice"
     case .earlyProgress: "a progress notification overtakes events"
     case .repeatedEvents: "after a snapshot from the leader, a watch gets its events again"
+    case .starvedWatch: "a watch that is read slowly skips compacted events without notice"
+    case .lostRevision: "after a kill during a compaction, the revision goes back"
+    case .releasedSnapshot: "a member that gets two snapshots in quick order panics"
     case .lostDeletion: "a watch from the revision of a compaction misses its deletions"
     case .refusedWrite: "a transaction that one member refuses for a read is carried out by others"
     case .lostFirstDeletion: "after a restart, a compaction loses a deletion at its revision"
     case .earlyEvents: "a watch from a future revision gets earlier events"
+    case .replacedDatabase: "a defragmentation overwrites the snapshot that a member installs"
+    case .staleRead: "a leader that was paused serves a stale read"
     }
   }
 
   /// For each affected minor version, the patch release that fixes it; nil if there is no fix.
   private var fixes: [Int: Int?] {
     switch self {
-    case .skippedEntry: [5: 3]
+    case .closedDatabase, .skippedEntry: [5: 3]
     case .unwrittenEntry: [4: 21, 5: 5]
     case .stalePermissions: [4: 22, 5: 6]
     case .staleIndex: [5: 6]
     case .earlyProgress: [4: 25, 5: 8]
     case .repeatedEvents: [4: 25, 5: 8]
+    case .starvedWatch: [4: 31, 5: 13]
+    case .lostRevision: [4: 32, 5: 14]
+    case .releasedSnapshot: [4: nil, 5: nil, 6: nil, 7: nil]
     case .lostDeletion: [4: 34, 5: 16]
     case .refusedWrite: [4: nil, 5: nil, 6: nil]
     case .lostFirstDeletion: [4: 36, 5: 18]
     case .earlyEvents: [4: 38, 5: 22, 6: 2]
+    case .replacedDatabase: [4: 38, 5: 23, 6: 5]
+    case .staleRead: [4: 42, 5: 28, 6: 9]
     }
   }
 
@@ -82,5 +115,25 @@ package enum KnownBug: Int, CaseIterable, Sendable {
       fixes[release.minor].map { release.patch < $0 ?? .max } ?? false
     }
     return isThere ? self : nil
+  }
+}
+
+/// Something that an episode has brought about, and that one known bug needs.
+enum Circumstance: CaseIterable {
+  /// A member was killed or lost power while it compacted.
+  case interruptedCompaction
+  /// A member has finished a defragmentation while it installed a snapshot.
+  case defragmentationDuringSnapshot
+  /// The leader was paused until it had a successor.
+  case pausedLeader
+
+  /// Returns the bug by which a law breaks in this circumstance; nil if none is known.
+  func bug(breaking law: ClusterLaw) -> KnownBug? {
+    let isOfData = [.linearizability, .agreement, .soundDisks].contains(law)
+    return switch self {
+    case .interruptedCompaction: isOfData ? .lostRevision : nil
+    case .defragmentationDuringSnapshot: isOfData || law == .keepsRunning ? .replacedDatabase : nil
+    case .pausedLeader: law == .linearizability ? .staleRead : nil
+    }
   }
 }

@@ -2,11 +2,10 @@ internal import ClientTransport
 internal import Environment
 internal import EtcdSimulation
 internal import Networking
-internal import PropertyTesting
 internal import SchemaFormat
 internal import SystemIO
 
-/// Runs the simulator's scenarios against real servers, one cluster after the other.
+/// Runs the simulator's scenarios and episodes of its own against real servers, one cluster after the other.
 package final class Chaos {
   /// The programs, the older release first.
   package let servers: [Server]
@@ -18,9 +17,6 @@ package final class Chaos {
   private let network: SocketNetwork
   private let folder: ScratchFolder
   private let keptFolder: String?
-
-  /// Time with faults in each scenario; twice as long under load.
-  private static let seconds = 4
 
   /// Prepares runs with one or two programs, and catches SIGINT and SIGTERM from now on.
   ///
@@ -52,14 +48,15 @@ package final class Chaos {
     network.loop.dropWork()
   }
 
-  /// Runs the scenario of a seed; nil if a signal has ended it.
+  /// Runs the plan of a seed; nil if a signal has ended it.
   ///
   /// - Throws: ``ChaosError`` if a server does not start.
   package func run(_ traffic: Traffic, seed: UInt64) throws -> ChaosRun? {
-    try run(scenario(traffic, seed: seed), traffic, keptAs: "seed-\(seed)")
+    let plan = Plan(seed: seed, traffic, hasDisks: diskObstacle == nil)
+    return try run(plan, traffic, keptAs: "seed-\(seed)")
   }
 
-  /// Shrinks the scenario of a seed: removes steps as long as the breach still occurs.
+  /// Shrinks the plan of a seed: removes steps as long as the breach still occurs.
   ///
   /// Real processes are not deterministic, so the result may not be minimal or fail again.
   ///
@@ -76,69 +73,36 @@ package final class Chaos {
     seed: UInt64,
     isOutOfTime: () -> Bool
   ) throws -> ChaosRun? {
-    var (best, scenario): (ChaosRun?, _) = (nil, self.scenario(traffic, seed: seed))
-    scenario.steps.sort { $0.time < $1.time }
-    var length = (scenario.steps.count + 1) / 2
+    var (best, plan): (ChaosRun?, _) = (
+      nil, Plan(seed: seed, traffic, hasDisks: diskObstacle == nil)
+    )
+    var length = (plan.stepCount + 1) / 2
     while length > 0 {
       // From the end, because what follows the breach is of no use.
-      var end = scenario.steps.count
+      var end = plan.stepCount
       while end > 0 {
         guard !isOutOfTime(), !isInterrupted else { return best }
-        var smaller = scenario
-        smaller.steps.removeSubrange(max(0, end - length)..<end)
+        let smaller = plan.removing(max(0, end - length)..<end)
         end = max(0, end - length)
         guard let found = try run(smaller, traffic, keptAs: nil),
           found.breaches.contains(where: { $0.kind == breach.kind })
         else { continue }
-        (best, scenario) = (found, smaller)
+        (best, plan) = (found, smaller)
       }
       length /= 2
     }
     return best
   }
 
-  private func scenario(_ traffic: Traffic, seed: UInt64) -> Scenario {
-    let choices = Choices(seed: seed, case: 1)
-    let focus = choices.weighted([
-      (2, .survival), (4, .crashes), (1, .snapshots), (2, .watches), (1, .leaders),
-      (1, ClusterFocus.members),
-    ])
-    var scenario = Scenario(focus, seconds: Self.seconds, choices)
-    scenario.settings.memberCount = min(scenario.settings.memberCount, 3)
-    if traffic == .kubernetes { Self.addLoad(to: &scenario, Dice(seed: seed)) }
-    guard diskObstacle == nil, var last = scenario.steps.max(by: { $0.time < $1.time }) else {
-      return scenario
-    }
-    // The simulator draws these faults so seldom that a minute of real time would not have them.
-    if seed % 5 >= 3 { scenario.steps[0].action = .fault(.fullDisk) }
-    (last.time, last.action) = (last.time + 300, .fault(.blackout))
-    scenario.steps.append(last)
-    return scenario
-  }
-
-  /// Adds requests without a break, and spreads the faults so that the load builds up between them.
-  private static func addLoad(to scenario: inout Scenario, _ dice: Dice) {
-    // The members would do little else than take snapshots.
-    scenario.settings.snapshotCount *= 50
-    for place in scenario.steps.indices { scenario.steps[place].time *= 2 }
-    guard var step = scenario.steps.max(by: { $0.time < $1.time }) else { return }
-    for time in stride(from: 1_000, to: step.time, by: 50) {
-      (step.time, step.action, step.seed) = (time, .client(.txn), UInt64(dice.int(in: 0...1 << 20)))
-      scenario.steps.append(step)
-    }
-  }
-
-  private func run(_ scenario: Scenario, _ traffic: Traffic, keptAs name: String?) throws
-    -> ChaosRun?
-  {
+  private func run(_ plan: Plan, _ traffic: Traffic, keptAs name: String?) throws -> ChaosRun? {
     let own = try ScratchFolder(in: keptFolder ?? folder.path, named: name ?? "shrunk")
-    var scenario = scenario
-    if servers.count > 1 { scenario.settings.memberCount = 3 }
+    var plan = plan
+    if servers.count > 1 { plan.scenario.settings.memberCount = 3 }
     // The loop's clock stands still while it does not run.
     _ = network.after(milliseconds: 0) { [loop = network.loop] in loop.stop() }
     network.loop.run()
     let cluster = try LiveCluster(
-      scenario.settings,
+      plan,
       servers,
       traffic,
       in: own.path,
@@ -151,7 +115,7 @@ package final class Chaos {
       withExtendedLifetime(own) {}
     }
     do {
-      let run = try ScenarioRun(scenario, cluster) { [unowned self] in isInterrupted }.run()
+      let run = try PlanRun(plan, cluster) { [unowned self] in isInterrupted }.run()
       own.isKept = keptFolder != nil && name != nil && !run.breaches.isEmpty
       for member in cluster.members { try member.removeDisk(keepingFiles: own.isKept) }
       return run

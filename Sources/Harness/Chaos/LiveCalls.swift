@@ -95,11 +95,17 @@ final class LiveCalls {
     }
   }
 
-  /// Asks for a compaction.
-  func compact(at revision: Int64, isPhysical: Bool, from sender: Sender) {
+  /// Asks for a compaction, and tells when the call is over.
+  func compact(
+    at revision: Int64,
+    isPhysical: Bool,
+    from sender: Sender,
+    _ done: @escaping () -> Void = {}
+  ) {
     let request = CompactionRequest.with { ($0.revision, $0.physical) = (revision, isPhysical) }
     cluster.compactions.insert(revision)
-    call(request, InternalRaftRequest.Request.compaction(request).text, from: sender) { _ in }
+    call(request, InternalRaftRequest.Request.compaction(request).text, from: sender) { _ in done()
+    }
   }
 
   /// Makes a call, and draws it.
@@ -189,7 +195,7 @@ final class LiveCalls {
       cluster.report(
         .linearizability,
         "\(text(found.operation)); \(found.reason)\(others.joined())",
-        bug
+        guess: bug
       )
       return true
     }

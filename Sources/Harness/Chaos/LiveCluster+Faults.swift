@@ -7,24 +7,6 @@ internal import PropertyTesting
 internal import ProtoWire
 internal import SystemIO
 
-/// A kind of fault that can strike real servers, by its name in a report.
-package enum LiveFault: String, CaseIterable, Sendable {
-  /// A process is killed; the operating system still has what was not synced.
-  case kill
-  /// A process is killed, and its disk loses what was not synced.
-  case powerCut = "power cut"
-  /// A disk has no free space for a while.
-  case fullDisk = "full disk"
-  /// A process is asked to stop.
-  case restart
-  /// A process does not run for a while.
-  case pause
-  /// Links between members fail.
-  case partition
-  /// A member is removed, and added again with an empty directory.
-  case replacement
-}
-
 // The simulator's faults, as far as they can strike a real process: a damaged disk becomes a replaced
 // member, and a slow disk a short pause. Members without disks of their own are killed instead of
 // losing power.
@@ -127,16 +109,19 @@ extension LiveCluster {
     }
   }
 
-  private func pause(_ member: LiveMember, for duration: Int) {
+  /// Pauses a member for some milliseconds; until it is resumed if these are nil.
+  func pause(_ member: LiveMember, for duration: Int?) {
     guard !member.isPaused else { return }
     member.isPaused = true
     faultCounts[.pause, default: 0] += 1
     member.process?.send(.stop)
     trace.enter(.paused, .member(member.position), "is paused", at: now)
-    after(duration) {
-      member.isPaused = false
-      member.process?.send(.resume)
-    }
+    if let duration { after(duration) { [self] in resume(member) } }
+  }
+
+  func resume(_ member: LiveMember) {
+    member.isPaused = false
+    member.process?.send(.resume)
   }
 
   /// Cuts a member with watchers off until it needs a snapshot from the leader.
@@ -151,7 +136,7 @@ extension LiveCluster {
       cut(member, from: nil, for: 2_000)
       after(1_100) { for other in others { workload.load(other, dice) } }
       after(1_500) { [self] in
-        for other in others where isCut(member.position, other.position) {
+        for other in others where links.isCut?(member.position, other.position) == true {
           kill(other, forMilliseconds: 0)
         }
       }
@@ -165,19 +150,32 @@ extension LiveCluster {
   }
 
   /// Cuts the link between two members; all links of the first if the second is nil.
-  private func cut(_ member: LiveMember, from other: LiveMember?, for duration: Int) {
+  ///
+  /// Without a duration, that lasts until the network is healed.
+  func cut(_ member: LiveMember, from other: LiveMember?, for duration: Int?) {
     partitionCount += 1
     faultCounts[.partition, default: 0] += 1
-    isCut = { [own = member.position, other = other?.position] from, to in
+    links.isCut = { [own = member.position, other = other?.position] from, to in
       (from == own || to == own) && (other == nil || from == other || to == other)
     }
     let text = "cuts \(member.name) off from \(other?.name ?? "the others")"
     trace.enter(.partition, .network, text, at: now)
+    guard let duration else { return }
     after(duration) { [self, number = partitionCount] in if number == partitionCount { heal() } }
   }
 
+  /// Delays the bytes from one member to another, also those under way; nil holds them all back.
+  func slowDown(from sender: LiveMember, to receiver: LiveMember, by milliseconds: Int?) {
+    let link = [sender.position, receiver.position]
+    if links.latencies.updateValue(milliseconds ?? .max, forKey: link) == nil {
+      faultCounts[.slowLink, default: 0] += 1
+    }
+    let text = milliseconds.map { "delays by \($0) ms" } ?? "holds back"
+    trace.add(.fault, .network, "\(text) what \(sender.name) sends to \(receiver.name)", at: now)
+  }
+
   func heal() {
-    isCut = { _, _ in false }
+    links = PeerLinks()
     trace.enter(.idle, .network, "is whole", at: now)
   }
 

@@ -14,12 +14,13 @@ final class LiveCluster {
   let servers: [Server]
   let traffic: Traffic
   private(set) var members: [LiveMember] = []
-  /// Whether a partition blocks the traffic between two members, given by their indexes.
-  var isCut: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
+  var links = PeerLinks()
   /// Number of network partitions injected so far.
   var partitionCount = 0
   var trace: ClusterTrace
   private(set) var breaches: [Breach] = []
+  /// What the present episode has brought about.
+  var circumstances: Set<Circumstance> = []
   /// The highest revision that a client has seen.
   var revision: Int64 = 1
   /// The revisions at which clients have asked for a compaction.
@@ -35,10 +36,11 @@ final class LiveCluster {
 
   private let origin: Int64
   private let flags: [String]
+  private let plan: Plan
 
   /// Prepares a cluster; with two programs, the members take turns.
   init(
-    _ settings: ScenarioSettings,
+    _ plan: Plan,
     _ servers: [Server],
     _ traffic: Traffic,
     in folder: String,
@@ -46,7 +48,8 @@ final class LiveCluster {
     on network: SocketNetwork
   ) throws {
     (self.network, self.servers, origin) = (network, servers, network.now)
-    self.traffic = traffic
+    (self.traffic, self.plan) = (traffic, plan)
+    let settings = plan.scenario.settings
     let releases = servers.map { "\($0.release)" }.joined(separator: " and ")
     trace = ClusterTrace(
       settings:
@@ -70,8 +73,9 @@ final class LiveCluster {
         "--backend-batch-interval=\([100, 1, 10][Int(settings.seed % 3)])ms",
       ]
     for member in members {
-      member.proxy.admits = { [weak self, to = member.position] head in
-        self?.admits(head, to: to) ?? false
+      member.proxy.latency = { [weak self, to = member.position] head, isReply in
+        guard let self else { return nil }
+        return links.latency(of: head, to: to, isReply: isReply, among: members).map(Int64.init)
       }
     }
   }
@@ -87,30 +91,35 @@ final class LiveCluster {
     }
   }
 
-  func report(_ law: ClusterLaw, _ evidence: String, _ bug: KnownBug? = nil, symptom: String? = nil)
-  {
-    let breach = Breach(law: law, evidence: evidence, bug: bug?.of(servers), symptom: symptom)
+  /// Notes a breach, unless there is one of its kind.
+  ///
+  /// It is named after `bug`, or else by the circumstances, or else after `guess`: a bug whose
+  /// symptom has other causes, too.
+  func report(
+    _ law: ClusterLaw,
+    _ evidence: String,
+    _ bug: KnownBug? = nil,
+    guess: KnownBug? = nil,
+    symptom: String? = nil
+  ) {
+    let likely = Circumstance.allCases.filter(circumstances.contains).map { $0.bug(breaking: law) }
+    let named = ([bug] + likely + [guess]).compactMap { $0?.of(servers) }.first
+    let breach = Breach(law: law, evidence: evidence, bug: named, symptom: symptom)
     if !breaches.contains(where: { $0.kind == breach.kind }) { breaches.append(breach) }
   }
 
-  /// Whether a connection may pass the partition; the header `X-Server-From` names its sender.
-  private func admits(_ head: [UInt8], to target: Int) -> Bool {
-    guard members.indices.contains(where: { isCut($0, target) }),
-      let field = head.firstRange(of: Array("X-Server-From: ".utf8))
-        ?? head.firstRange(of: Array("x-server-from: ".utf8))
-    else { return true }
-    let id = UInt64(
-      String(decoding: head[field.upperBound...].prefix { $0 != 13 }, as: UTF8.self),
-      radix: 16
-    )
-    return members.firstIndex { $0.id == id }.map { !isCut($0, target) } ?? true
-  }
+  func hasBroken(_ law: ClusterLaw) -> Bool { breaches.contains { $0.law == law } }
 
   // MARK: Processes
 
   func start(_ member: LiveMember) throws {
     guard member.process == nil else { return }
-    try member.start(flags)
+    var flags = flags
+    if let flag = member.server.compactionBatchFlag, let limit = plan.compactionBatchLimit {
+      flags.append("\(flag)=\(limit)")
+    }
+    // Under load, the wait for this process at each sync would limit the rate.
+    try member.start(flags, isGated: !plan.episodes.isEmpty)
     trace.enter(.candidate, .member(member.position), "starts as \(member.server.release)", at: now)
     poll(member, start: member.startCount)
   }
@@ -135,6 +144,7 @@ final class LiveCluster {
   private func note(_ status: StatusResponse, of member: LiveMember) {
     guard !member.isStopping else { return }
     (member.id, member.isServing, member.isJoining) = (status.header?.memberID ?? 0, true, false)
+    member.revision = status.header?.revision ?? 0
     let isLeader = status.leader == member.id
     if isLeader { leader = member.position }
     let kind: ClusterTrace.Kind = isLeader ? .leader : status.leader == 0 ? .candidate : .follower
@@ -153,7 +163,8 @@ final class LiveCluster {
     // etcd also ends if it cannot write.
     let isExpected =
       member.isStopping || member.isJoining || member.isLeaving || member.hasRunOutOfSpace
-    if !isExpected { report(.keepsRunning, text, symptom: member.lastMessage) }
+    let bug = KnownBug(lastMessage: member.lastMessage)
+    if !isExpected { report(.keepsRunning, text, bug, symptom: member.lastMessage) }
     stop(member, "has ended", forMilliseconds: isExpected && !member.isLeaving ? 200 : nil)
   }
 
@@ -195,13 +206,17 @@ final class LiveCluster {
   func verify(_ stopped: [LiveMember]) throws {
     let result = try Assay().verify(stopped.map(\.directory))
     if let reason = result.failures.first { report(.soundDisks, reason) }
-    // A member may apply entries that a quorum of others has, before its own WAL has them.
-    let allowed =
-      members.count > 2 ? ["cross.database-ahead-of-log", "wal.torn-behind-database"] : []
-    let errors = result.issues.filter { $0.level == .error && !allowed.contains($0.name) }
+    // A member may apply entries that a quorum of others has, before its own WAL has them. If it
+    // is stopped in the middle of their commit, their rows are on free pages.
+    let ahead =
+      ["cross.database-ahead-of-log", "wal.torn-behind-database"]
+      + (stopped.count == 1 ? ["bolt.orphan-rows"] : [])
+    let errors = result.issues.filter {
+      $0.level == .error && !(members.count > 2 && ahead.contains($0.name))
+    }
     let known: [String: KnownBug] = [
       "replay.index-too-low": .staleIndex, "replay.writes-skipped": .skippedEntry,
-      "replay.refused-write-applied": .refusedWrite,
+      "replay.refused-write-applied": .refusedWrite, "mvcc.revision-too-low": .lostRevision,
     ]
     guard let issue = errors.first(where: { known[$0.name] != nil }) ?? errors.first else { return }
     let owner = stopped.first { $0.directory == issue.path }
@@ -210,7 +225,8 @@ final class LiveCluster {
     report(
       owner == nil ? .agreement : .soundDisks,
       "\(owner?.name ?? "between the members"): \(issue.id) \(issue.title), at \(issue.place)",
-      known[issue.name] ?? (isOfKill ? .skippedEntry : nil),
+      members.count == 1 && ahead.contains(issue.name) ? .unwrittenEntry : nil,
+      guess: known[issue.name] ?? (isOfKill ? .skippedEntry : nil),
       symptom: issue.name
     )
   }

@@ -17,6 +17,8 @@ final class LiveMember {
   var server: Server
   /// Its id; 0 until it has answered.
   var id: UInt64 = 0
+  /// The revision in its last status.
+  var revision: Int64 = 0
   /// Whether it has answered since its last start.
   var isServing = false
   /// Whether it joins a running cluster, and has never answered.
@@ -27,6 +29,8 @@ final class LiveMember {
   var isStopping = false
   var isPaused = false
   private(set) var process: ChildProcess?
+  /// What can hold the threads of its process; nil if that has no gate.
+  private(set) var tripwire: Tripwire?
   /// Number of its starts.
   private(set) var startCount = 0
   /// A client that talks only to this member; it is replaced at each start.
@@ -87,17 +91,18 @@ final class LiveMember {
       .prefix { !$0.contains(where: \.isNumber) }.joined(separator: " ")
   }
 
-  func start(_ flags: [String]) throws {
+  func start(_ flags: [String], isGated: Bool) throws {
     let own = [
       "--name=\(name)", "--data-dir=\(directory)", "--listen-client-urls=\(url(0))",
       "--advertise-client-urls=\(url(0))", "--listen-peer-urls=\(url(1))",
       "--initial-advertise-peer-urls=\(peerURL)",
       "--initial-cluster-state=\(isJoining ? "existing" : "new")",
-      "--logger=zap", "--log-level=warn",
+      "--logger=zap", "--log-level=\(isGated ? "info" : "warn")",
     ]
     try disk?.free()
     if startCount > 0 { logOffset = try DiskFileSystem().status(home + ".log").byteCount }
-    process = try ChildProcess([server.path] + own + flags, log: home + ".log")
+    process = try ChildProcess([server.path] + own + flags, log: home + ".log", isGated: isGated)
+    tripwire = try process?.gate.map { try Tripwire($0, on: network.loop) }
     startCount += 1
     (isStopping, isPaused, hasRunOutOfSpace) = (false, false, false)
   }
@@ -117,7 +122,7 @@ final class LiveMember {
   /// Kills the process, unless it has ended.
   func end() {
     process.take()?.kill()
-    isServing = false
+    (isServing, tripwire) = (false, nil)
     client.take()?.close()
   }
 

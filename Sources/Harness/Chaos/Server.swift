@@ -17,16 +17,14 @@ package struct Server: Sendable {
   package let path: String
   /// The release that it says it is.
   package let release: SemanticVersion
+  /// Its flag for the rows that a compaction removes at once; nil if it has none.
+  let compactionBatchFlag: String?
 
-  /// Asks a program for its release.
+  /// Asks a program for its release, and finds out how it names that flag.
   ///
   /// - Throws: ``ChaosError`` if it names none.
   init(_ path: String, in folder: ScratchFolder) throws {
-    let log = folder.path + "/version.log"
-    let (process, watch) = (try ChildProcess([path, "--version"], log: log), Stopwatch())
-    while process.ending == nil, watch.seconds < 10 { SystemThread.sleep(milliseconds: 10) }
-    let lines = ScratchFolder.lastLines(of: log)
-    try DiskFileSystem().remove(log)
+    let lines = try Self.version(of: path, in: folder).lines
     let word = lines.first { $0.hasPrefix("etcd Version: ") }?.split(separator: " ").last
     guard let release = word.flatMap({ SemanticVersion(String($0.prefix { $0 != "-" })) }) else {
       throw ChaosError(
@@ -35,5 +33,22 @@ package struct Server: Sendable {
       )
     }
     (self.path, self.release) = (path, release)
+    func takes(_ flag: String) throws -> Bool {
+      try Self.version(of: path, with: ["\(flag)=1"], in: folder).isSuccess
+    }
+    let names = ["--compaction-batch-limit", "--experimental-compaction-batch-limit"]
+    // A program that takes any flag here may still refuse it when it is to serve.
+    compactionBatchFlag = try takes("--no-such-flag") ? nil : names.first(where: takes)
+  }
+
+  private static func version(of path: String, with flags: [String] = [], in folder: ScratchFolder)
+    throws -> (isSuccess: Bool, lines: [String])
+  {
+    let log = folder.path + "/version.log"
+    let (process, watch) = (try ChildProcess([path, "--version"] + flags, log: log), Stopwatch())
+    while process.ending == nil, watch.seconds < 10 { SystemThread.sleep(milliseconds: 10) }
+    let lines = ScratchFolder.lastLines(of: log)
+    try DiskFileSystem().remove(log)
+    return (process.ending == .status(0), lines)
   }
 }

@@ -1,5 +1,4 @@
 internal import ByteCoding
-internal import ClientEngine
 internal import EtcdMessages
 internal import EtcdSimulation
 internal import Linearizability
@@ -10,39 +9,15 @@ internal import ProtoWire
 ///
 /// Every revision has events, so any gap is a loss.
 final class Watches {
-  private final class Watch {
-    let name: String
-    let start: Int64
-    /// The revision whose events must come next.
-    var next: Int64
-    var stream: Attempt?
-    /// The client through which it was opened.
-    weak var client: ClientCore?
-    var (isCreated, isOver) = (false, false)
-    /// Whether it asks for previous values, and ends if its member has no leader.
-    var isOfCache = false
-
-    init(_ name: String, from start: Int64) { (self.name, self.start, next) = (name, start, start) }
-
-    func send(_ request: WatchRequest.Request) {
-      stream?.send(WatchRequest.with { $0.request = request }.encoded(as: .google))
-    }
-
-    func end() {
-      isOver = true
-      stream.take()?.cancel()
-    }
-  }
-
   private(set) var eventCount = 0
   private let cluster: LiveCluster
-  private var watches: [Int: Watch] = [:]
+  private var streams: [Int: WatchStream] = [:]
   /// The watches that no client moves or ends.
-  private var lasting: [Watch] = []
+  private var lasting: [WatchStream] = []
   /// The events of each revision, as the first watcher has got them.
   private var seen: [Int64: [Event]] = [:]
   /// The watch with which Kubernetes keeps its cache.
-  private var cache: Watch?
+  private var cache: WatchStream?
   /// The previous values that it has got, each with the last revision at which it was current.
   private var previous: [(pair: KeyValue, revision: Int64)] = []
 
@@ -50,70 +25,50 @@ final class Watches {
 
   /// Asks a client's watch for its progress, or begins another one.
   func change(of client: Int, on member: LiveMember, from recent: Int64, _ dice: Dice) {
-    if let watch = watches[client], !watch.isOver, dice.oneIn(2) {
-      return watch.send(.progress(WatchProgressRequest()))
-    }
-    let old = watches[client]
+    let old = streams[client]
+    if let old, old.isOpen, dice.oneIn(2) { return old.askForProgress() }
     old?.end()
-    let start = max(
-      2,
-      dice.element(of: [recent, old?.next ?? recent, cluster.compactions.max() ?? recent])
-    )
-    let watch = begin(of: client, on: member, from: start)
-    watches[client] = watch
-    if dice.oneIn(3) { watch.send(.progress(WatchProgressRequest())) }
+    let starts = [recent, old?.watches.last?.next ?? recent, cluster.compactions.max() ?? recent]
+    let stream = openStream(of: client, on: member)
+    streams[client] = stream
+    stream.watch(from: max(2, dice.element(of: starts)))
+    if dice.oneIn(3) { stream.askForProgress() }
   }
 
   /// Begins two watches that last as long as the member's process: from now, and from far ahead.
   func attach(to member: LiveMember) {
-    lasting += [1, 100_000].map { begin(of: 0, on: member, from: cluster.revision + $0) }
+    for distance: Int64 in [1, 100_000] {
+      let stream = openStream(on: member)
+      stream.watch(from: cluster.revision + distance)
+      lasting.append(stream)
+    }
   }
 
   /// The revision that the watch of the cache waits for.
-  var cacheRevision: Int64 { cache?.next ?? 2 }
+  var cacheRevision: Int64 { cache?.watches.last?.next ?? 2 }
 
   /// Resumes the watch of the cache at a member, unless it is open at any.
   func keepCache(on member: LiveMember, asksForProgress: Bool = false) {
-    if let cache, !cache.isOver, let client = cache.client,
-      cluster.members.contains(where: { $0.client === client })
-    {
-      if asksForProgress { cache.send(.progress(WatchProgressRequest())) }
+    if let cache, cache.isOpen {
+      if asksForProgress { cache.askForProgress() }
       return
     }
     cache?.end()
     let start = max(cacheRevision, (cluster.compactions.max() ?? 0) + 1)
-    cache = begin(of: 0, on: member, from: start, isOfCache: true)
+    cache = openStream(on: member, isOfCache: true)
+    cache?.watch(from: start)
   }
 
-  private func begin(
-    of client: Int,
-    on member: LiveMember,
-    from start: Int64,
-    isOfCache: Bool = false
-  ) -> Watch {
-    let place = "at \(member.name) from revision \(start)"
-    let watch = Watch("the watch of c\(client + 1) \(place)", from: start)
-    cluster.trace.add(.event, .client(client), "watches \(place)", at: cluster.now)
-    (watch.client, watch.isOfCache) = (member.client, isOfCache)
-    let options = CallOptions(.unlimited, requiresLeader: isOfCache)
-    watch.stream = member.client?.open(RPCMethod.watchPath, options) { [self] outcome in
-      guard !watch.isOver else { return }
-      guard case .message(let bytes) = outcome,
-        case .success(let response) = Result(catching: { try WatchResponse(response: bytes) }),
-        !response.canceled, response.compactRevision == 0
-      else { return watch.end() }
-      guard !response.created else { return watch.isCreated = true }
-      // A progress notification is about the watches that the server has confirmed before it.
-      if watch.isCreated || !response.events.isEmpty { check(response, of: watch) }
+  /// Opens a stream whose watches are checked; the caller ends it.
+  func openStream(of client: Int = 0, on member: LiveMember, isOfCache: Bool = false) -> WatchStream
+  {
+    WatchStream(from: Sender(client: client, member: member), in: cluster, isOfCache: isOfCache) {
+      [self] in check($0, of: $1, hasPreviousValues: isOfCache)
     }
-    var request = WatchCreateRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
-    (request.startRevision, request.prevKV, request.progressNotify) = (start, isOfCache, isOfCache)
-    watch.send(.create(request))
-    return watch
   }
 
   func close() {
-    for watch in watches.values + lasting { watch.end() }
+    for stream in streams.values + lasting { stream.end() }
     cache?.end()
   }
 
@@ -123,10 +78,10 @@ final class Watches {
     return KnownBug.lostDeletion.of(cluster.servers) ?? .lostFirstDeletion
   }
 
-  private func check(_ response: WatchResponse, of watch: Watch) {
+  private func check(_ response: WatchResponse, of watch: LiveWatch, hasPreviousValues: Bool) {
     func fail(_ law: ClusterLaw, _ text: String, _ bug: KnownBug? = nil) {
       cluster.report(law, "\(watch.name) \(text)", bug)
-      watch.end()
+      watch.isOver = true
     }
     let progress = response.header?.revision ?? 0
     if response.events.isEmpty, progress >= watch.next {
@@ -152,14 +107,12 @@ final class Watches {
             isEarly ? .earlyEvents : .repeatedEvents
           )
         }
-        return fail(
-          .reliable,
-          text,
-          revision == watch.next + 1 ? lostDeletion(at: watch.next) : nil
-        )
+        let isCompacted = watch.next < cluster.compactions.max() ?? 0
+        let lost = revision == watch.next + 1 ? lostDeletion(at: watch.next) : nil
+        return fail(.reliable, text, lost ?? (isCompacted ? .starvedWatch : nil))
       }
       watch.next += 1
-      if watch.isOfCache, !takePreviousValues(from: &events, at: revision) {
+      if hasPreviousValues, !takePreviousValues(from: &events, at: revision) {
         return fail(
           .reliable,
           "gets \(events.text) at revision \(revision) without a previous value"

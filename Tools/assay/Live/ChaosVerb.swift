@@ -17,6 +17,10 @@ extension Command {
       compact and watch, while members are killed, paused, cut off, defragmented and replaced. With
       two programs the members are mixed, and a restart upgrades one to the later release.
 
+      Other clusters go through episodes. A member is struck right at a write, sync, rename or log
+      line of its own, while it compacts, defragments or installs a snapshot. A disk or a link is
+      slow, a watcher stops reading, or a paused leader is read. That needs no special build.
+
       The clusters take turns in their traffic. 'keys' is a few requests with any options.
       'kubernetes' has the shapes that its API server sends, as fast as the members answer. 'users'
       enables authentication, and grants and revokes the permission of a guest.
@@ -253,7 +257,7 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
       guard arguments.writeOut != .json else { continue }
       output.line(output.painted("broken", .red) + "  " + breach.title)
       let story = shown.trace.story
-      if shown.stepCount <= 30 { for line in story.prefix(80) { output.line("  " + line) } }
+      if shown.isShort { for line in story.prefix(80) { output.line("  " + line) } }
       output.line(breach.evidence)
       output.line(
         (smaller == nil
