@@ -50,6 +50,15 @@ struct ChaosTests {
     )
   }
 
+  @Test(arguments: [(4, "slow link"), (18, "slow watcher"), (34, "kill")])
+  func `our server keeps every law in the episodes`(seed: Int, fault: String) throws {
+    let run = try chaos(
+      #""$A" chaos --server "$D" --traffic keys --seed \#(seed) --for 0s --shrink 0s"#
+    )
+    #expect(run.status == 0 && run.output.hasSuffix("every law held\n"), "\(run)")
+    #expect(try run.output.contains(Regex("\nfaults: .*\\d \(fault)")), "\(run)")
+  }
+
   @Test func `without the right to mount, the last line says what was not tried`() throws {
     let programs = try Scratch()
     try programs.write(Array("#!/bin/sh\necho must be superuser; exit 32\n".utf8), to: "mount")
@@ -157,5 +166,29 @@ extension MixedServerTests {
     )
     #expect(run.status == 4 && run.output.contains(", as by etcd#"), "\(run)")
     #expect(try scratch.text("run.html").contains("A law was broken"))
+  }
+
+  /// Two rows of the record in `Tools/Manual/chaos.md`, each with a seed whose cluster shows the bug.
+  @Test(arguments: [(17529, 62), (17780, 34)])
+  func `a bug of the record is found in a release that has it, and not in one with its fix`(
+    bug: Int,
+    seed: Int
+  ) throws {
+    func run(_ folder: String) throws -> Run {
+      try chaos(
+        #""$A" chaos --server '\#(folder)/etcd' --traffic keys --seed \#(seed) --for 0s --shrink 0s"#
+      )
+    }
+    // A seed fixes the requests and the faults, but not the timing of real processes.
+    var found = try run(#require(realReleases.last))
+    for _ in 0..<3 where !found.output.contains("as by etcd#\(bug)") {
+      found = try run(#require(realReleases.last))
+    }
+    #expect(found.status == 4 && found.output.contains("as by etcd#\(bug)"), "\(found)")
+
+    // `Tools/check peers` names etcd 3.5.16 first, and then the release of Debian sid.
+    let others = ProcessInfo.processInfo.environment["ASSAY_ETCD_OTHERS"]?.split(separator: ":")
+    let fixed = try run(String(#require(others?.dropFirst().first)))
+    #expect(fixed.status == 0 && fixed.output.hasSuffix("every law held\n"), "\(fixed)")
   }
 }
