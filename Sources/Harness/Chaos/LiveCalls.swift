@@ -181,8 +181,9 @@ final class LiveCalls {
       let read = actions[place]
       return "an event of a watch implies: \(read.request) → \(read.answer?.description ?? "")"
     }
-    // One undecided history makes the whole run end with status 8, so search longer than usual.
-    switch KeySpaceCheck(workMax: 10 * KeySpaceCheck.defaultWorkMax).verdict(on: actions) {
+    // Unless a law is broken, one undecided history ends the run with status 8, so search longer.
+    let workMax = (cluster.breaches.isEmpty ? 10 : 1) * KeySpaceCheck.defaultWorkMax
+    switch KeySpaceCheck(workMax: workMax).verdict(on: actions) {
     case .linearizable: return true
     case .undecided: return false
     case .notLinearizable(let found):

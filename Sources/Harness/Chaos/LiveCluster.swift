@@ -221,7 +221,8 @@ final class LiveCluster {
     guard let issue = errors.first(where: { known[$0.name] != nil }) ?? errors.first else { return }
     let owner = stopped.first { $0.directory == issue.path }
     // A skipped entry may have changed no key, and then `verify` does not name the bug.
-    let isOfKill = issue.name.hasPrefix("replay.") && killCount > 0
+    let isOfKill =
+      (issue.name.hasPrefix("replay.") || issue.name == "mvcc.last-writes-missing") && killCount > 0
     report(
       owner == nil ? .agreement : .soundDisks,
       "\(owner?.name ?? "between the members"): \(issue.id) \(issue.title), at \(issue.place)",

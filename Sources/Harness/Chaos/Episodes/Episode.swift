@@ -58,10 +58,11 @@ enum Chore {
   /// It has lagged, and installs a snapshot from the leader.
   case snapshot
 
-  /// The calls to the disk that it makes, each with how many of them there may be.
+  /// The calls to the disk that it makes; a fault chooses a row, and one of the first so many calls.
   var calls: [(moment: Moment, count: Int)] {
     switch self {
-    case .requests: [(.sync(.log), 30), (.sync(.database), 16), (.write(.database), 40)]
+    case .requests:
+      [(.sync(.log), 8), (.sync(.log), 24), (.sync(.database), 12), (.write(.database), 30)]
     case .compaction: [(.sync(.database), 16), (.write(.database), 30)]
     case .defragmentation: [(.write(.copy), 3), (.sync(.copy), 3), (.rename(.database), 1)]
     case .snapshot:
@@ -98,7 +99,7 @@ enum Trouble {
     let skipCount = dice.int(in: 0...call.count - 1)
     let blow = dice.element(of: [LiveFault.kill, .kill, .powerCut, .powerCut, .powerCut, .pause])
     // Most that can overlap with another chore happens while a snapshot replaces the database.
-    let shares = chore == .snapshot ? (blows: 4, stalls: 4) : (blows: 8, stalls: 1)
+    let shares = chore == .snapshot ? (blows: 4, stalls: 5) : (blows: 8, stalls: 1)
     switch dice.int(in: 1...10) {
     case ...shares.blows where dice.oneIn(chore == .requests ? 8 : 2):
       self = .blow(blow, at: .message(dice.element(of: chore.messages)), skipping: 0)
