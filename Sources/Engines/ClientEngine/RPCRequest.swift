@@ -134,6 +134,11 @@ extension DowngradeRequest: RPCRequest {
   package var method: RPCMethod { .write("/etcdserverpb.Maintenance/Downgrade") }
 }
 
+extension HashRequest: RPCRequest {
+  package typealias Response = HashResponse
+  package var method: RPCMethod { .read("/etcdserverpb.Maintenance/Hash") }
+}
+
 extension HashKVRequest: RPCRequest {
   package typealias Response = HashKVResponse
   package var method: RPCMethod { .read("/etcdserverpb.Maintenance/HashKV") }

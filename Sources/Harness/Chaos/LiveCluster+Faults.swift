@@ -8,8 +8,8 @@ internal import ProtoWire
 internal import SystemIO
 
 // The simulator's faults, as far as they can strike a real process: a damaged disk becomes a replaced
-// member, and a slow disk a short pause. Members without disks of their own are killed instead of
-// losing power.
+// member, and a slow disk a short pause, because only episodes have gates. Members without disks of
+// their own are killed instead of losing power.
 extension LiveCluster {
   /// Returns a member that answers; the leader more often than others.
   func someMember(_ dice: Dice) -> LiveMember? {

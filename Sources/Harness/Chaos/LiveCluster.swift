@@ -217,6 +217,7 @@ final class LiveCluster {
     let known: [String: KnownBug] = [
       "replay.index-too-low": .staleIndex, "replay.writes-skipped": .skippedEntry,
       "replay.refused-write-applied": .refusedWrite, "mvcc.revision-too-low": .lostRevision,
+      "replay.surplus-revisions": members.count == 1 ? .unwrittenEntry : .staleIndex,
     ]
     guard let issue = errors.first(where: { known[$0.name] != nil }) ?? errors.first else { return }
     let owner = stopped.first { $0.directory == issue.path }

@@ -5,7 +5,7 @@ internal import PropertyTesting
 struct Plan {
   /// The cluster, and the steps that happen at set times.
   var scenario: Scenario
-  /// What happens afterwards, one after the other.
+  /// What happens instead of steps, one after the other.
   var episodes: [Episode] = []
   /// Rows that a compaction removes in one transaction; nil for the server's default.
   var compactionBatchLimit: Int?
@@ -19,8 +19,8 @@ struct Plan {
 
   /// Draws the plan of a seed.
   ///
-  /// The divisors of the seed here and in the choice of traffic share no factor, so that consecutive
-  /// seeds go through all combinations.
+  /// The traffic, the kind of plan and the subject each take turns with the seed. Their periods share
+  /// no factor, so consecutive seeds go through all combinations.
   init(seed: UInt64, _ traffic: Traffic, hasDisks: Bool) {
     let choices = Choices(seed: seed, case: 1)
     let focus = choices.weighted([

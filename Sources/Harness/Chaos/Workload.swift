@@ -2,6 +2,7 @@ internal import EtcdMessages
 internal import EtcdSimulation
 internal import Linearizability
 internal import PropertyTesting
+internal import ProtoWire
 
 /// The clients of a cluster: turns the steps of a scenario into the requests of its ``Traffic``.
 final class Workload {
@@ -52,9 +53,14 @@ final class Workload {
     }
   }
 
-  /// Keeps a member busy with requests of all kinds about keys, and with compactions.
+  /// Keeps a member busy with requests of all kinds about keys, with compactions and with hashes.
   func mix(at member: LiveMember, forMilliseconds duration: Int, _ dice: Dice) {
+    let hasHashes = dice.oneIn(2)
     keepBusy(member, forMilliseconds: duration) { [self] sender, done in
+      // A hash makes etcd commit its database, between any two steps of the other requests.
+      if hasHashes, dice.oneIn(3) {
+        return calls.call(HashRequest(), "hash the database", from: sender) { _ in done() }
+      }
       guard dice.oneIn(25) else {
         let activity = dice.element(of: [Activity.put, .put, .put, .txn, .txn, .delete, .range])
         return calls.send(request(activity, dice), from: sender) { _ in done() }

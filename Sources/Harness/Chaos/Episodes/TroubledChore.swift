@@ -5,13 +5,13 @@ internal import PropertyTesting
 struct TroubledChore {
   private let chore: Chore
   private let trouble: Trouble
-  private let chores: Chores
+  private let starter: ChoreStarter
 
   /// How long to wait for a chore that trouble may keep from ending.
   private static let choreMilliseconds = 1_200
 
-  private var member: LiveMember { chores.member }
-  private var waiter: Waiter { chores.waiter }
+  private var member: LiveMember { starter.member }
+  private var waiter: Waiter { starter.waiter }
   private var cluster: LiveCluster { waiter.cluster }
 
   init(_ chore: Chore, _ workload: Workload, _ waiter: Waiter, _ dice: Dice) {
@@ -20,7 +20,7 @@ struct TroubledChore {
     let members = waiter.cluster.members.filter {
       chore != .snapshot || $0.position != waiter.cluster.leader
     }
-    chores = Chores(
+    starter = ChoreStarter(
       member: dice.element(of: members),
       workload: workload,
       waiter: waiter,
@@ -30,12 +30,12 @@ struct TroubledChore {
 
   /// Runs it; if the member has no gate, the chore has no trouble.
   func run() throws {
-    try chores.prepare(chore)
+    try starter.prepare(chore)
     defer { member.tripwire?.release() }
     switch trouble {
     case .blow(let fault, let moment, let skipCount):
       // Threads then queue for the database, and get it in other orders than usual.
-      if chore == .requests, chores.dice.oneIn(2) { slowDown(.database, by: 5) }
+      if chore == .requests, starter.dice.oneIn(2) { slowDown(.database, by: 5) }
       guard try begin(until: moment, skipping: skipCount) else { return }
       try strike(fault)
     case .stall(let moment, let skipCount, let other):
@@ -43,7 +43,7 @@ struct TroubledChore {
       try stall(at: moment, meanwhile: other)
     case .slowDisk(let file, let milliseconds):
       slowDown(file, by: milliseconds)
-      try waiter.wait(milliseconds: Self.choreMilliseconds / 2, until: chores.begin(chore))
+      try waiter.wait(milliseconds: Self.choreMilliseconds / 2, until: starter.begin(chore))
       try perform(chore)
     }
   }
@@ -52,7 +52,7 @@ struct TroubledChore {
   private func begin(until moment: Moment, skipping skipCount: Int) throws -> Bool {
     var isHeld = false
     member.tripwire?.hold(at: moment, skipping: skipCount) { isHeld = true }
-    let isDone = chores.begin(chore)
+    let isDone = starter.begin(chore)
     try waiter.wait(milliseconds: 2 * Self.choreMilliseconds) { isHeld || isDone() }
     // Some of the work follows the answer.
     guard try waiter.wait(milliseconds: 50, until: { isHeld }) else { return false }
@@ -63,16 +63,16 @@ struct TroubledChore {
   /// Does a chore from its start; returns whether it has ended in time.
   @discardableResult
   private func perform(_ chore: Chore) throws -> Bool {
-    try chores.prepare(chore)
-    return try waiter.wait(milliseconds: Self.choreMilliseconds, until: chores.begin(chore))
+    try starter.prepare(chore)
+    return try waiter.wait(milliseconds: Self.choreMilliseconds, until: starter.begin(chore))
   }
 
   private func strike(_ fault: LiveFault) throws {
     // The other threads may get ahead of the one that is held.
-    if chores.dice.oneIn(chore == .requests ? 2 : 6) { try waiter.wait(milliseconds: 30) }
+    if starter.dice.oneIn(chore == .requests ? 2 : 6) { try waiter.wait(milliseconds: 30) }
     cluster.faultCounts[.aimedFault, default: 0] += 1
     guard fault != .pause else {
-      return cluster.pause(member, for: chores.dice.int(in: 200...1_200))
+      return cluster.pause(member, for: starter.dice.int(in: 200...1_200))
     }
     if chore == .compaction { cluster.circumstances.insert(.interruptedCompaction) }
     if fault == .kill { return cluster.kill(member, forMilliseconds: 0) }

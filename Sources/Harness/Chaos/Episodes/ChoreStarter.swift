@@ -4,7 +4,7 @@ internal import Linearizability
 internal import PropertyTesting
 
 /// Makes one member do a ``Chore``.
-struct Chores {
+struct ChoreStarter {
   let member: LiveMember
   let workload: Workload
   let waiter: Waiter
