@@ -41,6 +41,18 @@ struct ParsedArguments: Sendable {
     return integer
   }
 
+  /// The seconds of a time such as `90s`, `5m` or `2h`.
+  func timeSeconds(_ option: Option) throws(UsageError) -> Double? {
+    guard let text = text(option) else { return nil }
+    let units: [Character?: Double] = ["s": 1, "m": 60, "h": 3_600]
+    guard let unit = units[text.last], let count = UInt32(text.dropLast()) else {
+      throw UsageError(
+        "option '--\(option.name)' takes a time such as 90s, 5m or 2h, not '\(text)'"
+      )
+    }
+    return Double(count) * unit
+  }
+
   /// The first word of an argument; empty if it was not given.
   func one(_ argument: Argument) -> String { words[argument.name]?.first ?? "" }
 

@@ -76,19 +76,6 @@ private let kept = Option.text("keep", "DIR", "keep the files of clusters that f
 
 extension ChaosError: DescribedError {}
 
-extension ParsedArguments {
-  func seconds(_ option: Option) throws(UsageError) -> Double? {
-    guard let text = text(option) else { return nil }
-    let units: [Character?: Double] = ["s": 1, "m": 60, "h": 3_600]
-    guard let unit = units[text.last], let count = UInt32(text.dropLast()) else {
-      throw UsageError(
-        "option '--\(option.name)' takes a time such as 90s, 5m or 2h, not '\(text)'"
-      )
-    }
-    return Double(count) * unit
-  }
-}
-
 /// What all clusters of one command have shown.
 private struct ChaosReport {
   struct Failure {
@@ -219,7 +206,7 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
     throw UsageError("give '--server PATH' once or twice")
   }
   let (seconds, shrinkSeconds) = (
-    try arguments.seconds(duration) ?? 60, try arguments.seconds(shrinking) ?? 30
+    try arguments.timeSeconds(duration) ?? 60, try arguments.timeSeconds(shrinking) ?? 30
   )
   if let path = arguments.text(kept), try !DiskFileSystem().exists(path) {
     try DiskFileSystem().createDirectory(path)

@@ -130,7 +130,7 @@ private final class ProgramCheck {
     (laws, isClaimed) = (all.filter { wanted.isEmpty || wanted.contains($0.name) }, !wanted.isEmpty)
     caseCount = try arguments.integer(cases, in: 1...1_000_000_000) ?? 2_000
     firstSeed = arguments.number(seed) ?? 1
-    shrinkSeconds = try arguments.seconds(shrinking)
+    shrinkSeconds = try arguments.timeSeconds(shrinking)
     replayed = try arguments.text(replay).map { text in
       guard wanted.count == 1 else { throw UsageError("option '--replay' needs one '--law'") }
       return try text.split(separator: ".", omittingEmptySubsequences: false).map {
