@@ -234,13 +234,17 @@ struct BaseClause {
 
   /// Each put counts on from the row of its key before it, unless etcd has run without that row.
   private func brokenChains() -> [Objection] {
-    var (numbers, keys) = ([UInt64: VersionNumbers](), Set<UInt64>())
-    for row in start.rows {
-      let next = (numbers[row.content.key] ?? VersionNumbers()).afterPut(at: row.sum.main)
+    let rows = start.rows
+    var (before, keys) = (HashedRow?.none, Set<UInt64>())
+    // A table of all keys would take several times the memory of this order.
+    for position in rows.indices.sorted(by: { rows[$0].content.key < rows[$1].content.key }) {
+      let row = rows[position]
+      let last = before.flatMap { $0.isPut && $0.content.key == row.content.key ? $0.numbers : nil }
+      let next = (last ?? VersionNumbers()).afterPut(at: row.sum.main)
       if row.isPut, row.sum.main > start.compaction, row.numbers != next {
         keys.insert(row.content.key)
       }
-      numbers[row.content.key] = row.isPut ? row.numbers : nil
+      before = row
     }
     return keys.isEmpty ? [] : [Objection(.doubtful, .keptRows(.contradicted), keys: keys)]
   }
