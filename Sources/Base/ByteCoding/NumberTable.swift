@@ -18,7 +18,7 @@ package struct NumberTable: Sendable {
   /// Creates an empty table.
   package init() {}
 
-  /// Returns the number with a hash that a test accepts; nil if there is none.
+  /// Returns the number with this hash that satisfies the predicate; nil if there is none.
   ///
   /// - Complexity: O(1) expected
   package func find(_ whole: UInt64, where isMeant: (UInt32) -> Bool) -> UInt32? {
@@ -61,7 +61,7 @@ package struct NumberTable: Sendable {
     count -= 1
   }
 
-  /// Makes room for a number of numbers.
+  /// Reserves capacity for this many entries.
   package mutating func reserveCapacity(_ numberCount: Int) {
     guard numberCount * 3 / 2 > slots.count else { return }
     let old = slots

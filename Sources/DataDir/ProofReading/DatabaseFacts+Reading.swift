@@ -83,7 +83,7 @@ extension DatabaseFacts {
     index ?? 0 > wal.lastValidIndex || compaction.scheduled > 0 && !wal.beginsWithoutDatabase
   }
 
-  /// Takes away that the pages are of one commit, unless a WAL shows that.
+  /// Marks the pages as possibly from different commits, unless the WAL rules that out.
   package mutating func noteLostWrites(beside wal: WALReport) {
     if mayHideOldPage(wal) { (isWhole, spans) = (false, []) }
   }

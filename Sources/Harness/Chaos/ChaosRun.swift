@@ -8,7 +8,7 @@ package struct ChaosRun: Sendable {
   package var trace: ClusterTrace
   /// Number of steps or episodes in its plan.
   package var stepCount: Int
-  /// Whether it has so few of them that its trace is worth reading.
+  /// Whether the plan is short enough for its trace to be worth reading.
   package var isShort: Bool
   /// What the clients have reached.
   package var counts: TrafficCounts

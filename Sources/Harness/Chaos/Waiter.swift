@@ -21,7 +21,7 @@ struct Waiter {
   /// Whether a member has stopped, or has files from which it may never serve.
   var isHopeless: Bool { cluster.hasBroken(.keepsRunning) || cluster.hasBroken(.soundDisks) }
 
-  /// Waits for a condition that must come; returns false if patience ends first.
+  /// Waits for a condition that must become true; returns false on timeout.
   @discardableResult
   func wait(until isDone: () -> Bool) throws -> Bool {
     var patience = Patience(seconds: Self.stageSeconds)
@@ -43,7 +43,7 @@ struct Waiter {
     return isDone()
   }
 
-  /// Repeats an attempt until it succeeds; returns false if patience ends or the cluster is broken.
+  /// Retries until it succeeds; returns false on timeout, or if the cluster is broken.
   func insist(
     at member: LiveMember,
     on attempt: @escaping (_ done: @escaping (_ isSuccess: Bool) -> Void) -> Void

@@ -104,7 +104,7 @@ private final class ProgramCheck {
   /// Every law runs this many cases before any law runs more.
   private static let firstCaseCount = 100
   private static let defaultShrinkSeconds = 30.0
-  /// Seconds between two remarks on how far the run is.
+  /// Seconds between two progress messages.
   private static let progressSeconds = 10.0
 
   private let words: [String]
@@ -223,7 +223,7 @@ private final class ProgramCheck {
     return true
   }
 
-  /// Returns a function that says whether shrinking must end; the time runs from its first call.
+  /// Returns a check for the timeout of shrinking; the first call starts the clock.
   private func timer(for seconds: Double) -> () -> Bool {
     var watch: Stopwatch?
     return {

@@ -39,7 +39,7 @@ extension KeyTree {
     }
   }
 
-  /// Returns the record of a key; if there is none, the path leads to its place in a leaf.
+  /// Returns the record of a key; if the key is absent, `path` ends at its insertion point.
   @inline(__always)
   private func search(_ key: RawSpan, _ path: inout KeyTreePath) -> RecordID? {
     var id = root

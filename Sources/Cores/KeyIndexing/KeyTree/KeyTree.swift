@@ -57,7 +57,7 @@ struct KeyTree<Value: BitwiseCopyable & Sendable>: Sendable {
   /// Whether the nodes have the keys.
   var isOrdered: Bool { table == nil }
 
-  /// The same keys with the same record ids, in order.
+  /// An ordered copy of this tree, with the same keys and record ids.
   ///
   /// - Complexity: O(1) if it is ordered, and otherwise O(*n* log *n*)
   var ordered: KeyTree {

@@ -53,7 +53,7 @@ package struct TreeIndex: Sendable {
   /// Whether the index has no keys.
   package var isEmpty: Bool { count == 0 }
 
-  /// Reserves memory for some keys of ordinary length; what is not used is never touched.
+  /// Reserves capacity for `keyCount` keys; unused capacity does not become resident memory.
   package mutating func reserveCapacity(keyCount: Int) {
     tree.records.reserveCapacity(keyCount * (MemoryLayout<IndexEntry>.stride + 128))
     tree.table?.reserveCapacity(keyCount)

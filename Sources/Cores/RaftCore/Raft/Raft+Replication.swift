@@ -118,7 +118,7 @@ extension Raft {
     acknowledge(message.index, by: message.from, position)
   }
 
-  /// The response that an element of `ownAppends` stands for.
+  /// Returns the MsgAppResp with which the leader acknowledges its own append.
   func ownAcknowledgment(of last: EntryID) -> Message {
     Message(.appResp, to: id, from: id, term: last.term, index: last.index)
   }

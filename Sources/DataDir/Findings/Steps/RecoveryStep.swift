@@ -49,7 +49,7 @@ package struct RecoveryStep: Equatable, Sendable {
     case unlessOthersJoined
     /// The disk is too full for the new files.
     case needsRoom
-    /// Only some members have the last entries, and the others could elect a leader without them.
+    /// The other members must start later, or they could elect a leader that lacks the last entries.
     case othersStartLater(newest: String)
 
     /// Whether it names another way, which the text form shows on a line of its own.

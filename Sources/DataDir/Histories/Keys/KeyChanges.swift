@@ -69,7 +69,7 @@ struct KeyChanges: Sendable {
   /// The hashes of all keys, in no order.
   var keys: some Collection<UInt64> { numbers.keys }
 
-  /// What concerns the key with a hash.
+  /// The changes of the key with this hash.
   subscript(hash: UInt64) -> Key {
     guard let number = numbers[hash] else { return Key() }
     return Key(rows: rowsOfKeys[number], writes: writesOfKeys[number], slot: slotsOfKeys[hash])

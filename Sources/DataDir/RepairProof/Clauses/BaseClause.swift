@@ -236,7 +236,7 @@ struct BaseClause {
   private func brokenChains() -> [Objection] {
     let rows = start.rows
     var (before, keys) = (HashedRow?.none, Set<UInt64>())
-    // A table of all keys would take several times the memory of this order.
+    // A stable sort by key needs much less memory than a dictionary of all keys.
     for position in rows.indices.sorted(by: { rows[$0].content.key < rows[$1].content.key }) {
       let row = rows[position]
       let last = before.flatMap { $0.isPut && $0.content.key == row.content.key ? $0.numbers : nil }

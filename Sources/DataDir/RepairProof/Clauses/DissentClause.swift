@@ -179,7 +179,7 @@ struct DissentClause {
 
   /// At such a start, a write that had succeeded may have been applied again, and have failed.
   ///
-  /// To put the lost rows back does not bring it back, and all later revisions have shifted.
+  /// Restoring the lost rows does not restore that write, and all later revisions have shifted.
   private func undoneWrites(of keys: Set<UInt64>) -> [Objection] {
     let idlers = pool.claim.base.source?.path == pool.own.path ? pool.overlap.idlers : []
     let first = idlers.last { idler in
@@ -265,7 +265,7 @@ struct DissentClause {
     return [Objection(.lost, .rows(of: source.isOwn ? database.path : source.path), keys: changed)]
       + (isRestored ? [Objection(.changed, .database(.databaseRestored))] : [])
       + settings(of: database, source, isSameHistory: false)
-      // If the base is of another history, so may be all its leases, users and roles.
+      // If the base has another history, all its leases, users and roles may be wrong, too.
       + (database.path == pool.claim.base.source?.database?.path && !dissenting.isEmpty
         ? Settings.buckets.map { Objection(.mayBeLost, $0) } : [])
   }

@@ -27,7 +27,7 @@ struct ChoreStarter {
     }
   }
 
-  /// Sets off a chore that is prepared; returns a test for its end.
+  /// Starts a prepared chore; returns a check for whether it has ended.
   func begin(_ chore: Chore) -> () -> Bool {
     var isDone = false
     switch chore {

@@ -131,7 +131,7 @@ struct NodeSteps {
     let weight =
       switch action {
       case .burst: isLong && group.leader != nil ? 2 : 0
-      // What a leader has got wrong in a long log, the next one would forget.
+      // A new leader would reset any wrong state that the old one has about a long log.
       case .elect: group.leader == nil ? 60 : isLong ? 4 : 16
       case .campaign: isLong ? 1 : 4
       case .heartbeat: 6

@@ -1,4 +1,4 @@
-/// Does some work on an event loop whenever a descriptor that is not a socket can be read.
+/// Runs a callback on the event loop whenever a file descriptor (not a socket) is readable.
 package final class DescriptorWatch: EventSource {
   private let loop: EventLoop
   private var descriptor: Int32?
@@ -14,7 +14,7 @@ package final class DescriptorWatch: EventSource {
     try loop.watch(descriptor, .read, self)
   }
 
-  /// Stops watching; that happens by itself when the other end is gone.
+  /// Stops watching the file descriptor; this is automatic when the other end is closed.
   package func cancel() { if let open = descriptor.take() { loop.unwatch(open) } }
 
   func ready(_ readiness: Readiness) { readiness.contains(.read) ? work() : cancel() }

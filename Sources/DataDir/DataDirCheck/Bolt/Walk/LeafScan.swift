@@ -178,7 +178,7 @@ struct PageSum {
     self.crc = crc
   }
 
-  /// From this size on, to combine two checksums is faster than to read the bytes again.
+  /// From this size on, combining two checksums is faster than reading the bytes again.
   private static let combinedByteCountMin = 512
 
   /// Adds the bytes of a range, whose own checksum may be known.

@@ -18,11 +18,11 @@ package struct AuditedRows: Sendable {
   package let lastRevision: Revision?
   /// The revision with which etcd starts.
   package let revision: Int64
-  /// Revisions with rows above `boundary`.
+  /// The revisions above `boundary` that have rows.
   package let runs: RevisionRuns
   /// The newest rows.
   package let recent: RecentRows
-  /// HashKV at that revision, up to 3.4.33 and 3.5.15 and in later releases.
+  /// HashKV at that revision: `old` for etcd up to 3.4.33 and 3.5.15, `new` for later releases.
   package let hashKV: (old: UInt32, new: UInt32)
   /// Number of keys that clients see.
   let keyCount: Int

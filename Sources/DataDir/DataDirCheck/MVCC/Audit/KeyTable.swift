@@ -69,7 +69,7 @@ package struct KeyTable: Sendable {
     states.append(state)
   }
 
-  /// Reserves memory for some keys and all their bytes; what is not used is never touched.
+  /// Reserves capacity for `keyCount` keys; unused capacity does not become resident memory.
   mutating func reserveCapacity(_ keyCount: Int, keyByteCount: Int) {
     ends.reserveCapacity(keyCount)
     states.reserveCapacity(keyCount)

@@ -31,7 +31,7 @@ package struct RowAudit {
   package private(set) var rowCount = 0
   /// Revision of the last row; nil without rows.
   package internal(set) var lastRevision: Revision?
-  /// Revisions with rows above `boundary`.
+  /// The revisions above `boundary` that have rows.
   package internal(set) var runs = RevisionRuns()
   /// The newest rows.
   package private(set) var recent = RecentRows()
@@ -65,7 +65,7 @@ package struct RowAudit {
   package mutating func add(_ batch: RowBatch) {
     for segment in batch.segments {
       if !segment.hasRowChecksums { hash.add(newRows: segment.crc, byteCount: segment.byteCount) }
-      // The table is larger than the processor's cache.
+      // Prefetch, because the table does not fit into the CPU cache.
       for place in segment.rows { table.prefetch(batch.rows[place].keyHash) }
       for place in segment.rows {
         let row = batch.rows[place]
