@@ -27,7 +27,7 @@ struct CRC32CTests {
   @Test func `the instruction and the tables agree at every length and alignment`() {
     var random = SeededGenerator(seed: 1)
     let bytes = random.bytes(40_000)
-    let lengths = Array(0..<80) + [255, 767, 768, 769, 1_543, 12_287, 12_288, 12_289, 39_000]
+    let lengths = Array(0..<600) + [767, 768, 769, 1_543, 12_287, 12_288, 12_289, 39_000]
     for length in lengths {
       for start in 0..<9 {
         let part = bytes.rawSpan.extracting(start..<(start + length))

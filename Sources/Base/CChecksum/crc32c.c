@@ -4,11 +4,13 @@
 // P = x^32 + x^28 + x^27 + x^26 + x^25 + x^23 + x^22 + x^20 + x^19 + x^18 + x^14 + x^13 + x^11 +
 //     x^10 + x^9 + x^8 + x^6 + 1, which is (x + 1) times a primitive polynomial of degree 31.
 //
-// There are three algorithms:
+// There are four algorithms:
 // - portable: eight table lookups per eight bytes ("slicing by 8").
 // - hardware: the CRC instruction has a latency of three cycles, but one can start every cycle. So
 //   the code computes the checksums of three neighboring blocks (lanes) in parallel and combines
 //   them with shift tables.
+// - folding: with AVX-512, one instruction multiplies four blocks of 16 bytes by a power of x. That
+//   moves them further down the input, where they are added to the bytes that lie there.
 // - combine: reading n zero bytes multiplies the register by x^(8n). So the checksum of two
 //   concatenated inputs follows from both checksums by a few multiplications, for any length.
 
@@ -55,13 +57,17 @@ __attribute__((target("sse4.2,pclmul"))) static uint32_t multiply_hardware(uint3
 #define MULTIPLY(a, b) multiply(a, b)
 #endif
 
-// Returns crc * x^(8 * byte_count), which is the register after byte_count more zero bytes.
-static uint32_t advance(uint32_t crc, uint64_t byte_count) {
-  uint32_t exponent = (uint32_t)((byte_count % ORDER) * 8 % ORDER);
+// Returns crc * x^exponent.
+static uint32_t times_power(uint32_t crc, uint32_t exponent) {
   for (int digit = 0; exponent != 0; digit++, exponent >>= 8) {
     if ((exponent & 255) != 0) crc = MULTIPLY(crc, powers[digit][exponent & 255]);
   }
   return crc;
+}
+
+// Returns crc * x^(8 * byte_count), which is the register after byte_count more zero bytes.
+static uint32_t advance(uint32_t crc, uint64_t byte_count) {
+  return times_power(crc, (uint32_t)((byte_count % ORDER) * 8 % ORDER));
 }
 
 // Adds bytes to a register (a checksum before the final inversion) with lookup tables.
@@ -165,6 +171,50 @@ static void fill_shift(uint32_t table[4][256], uint64_t lane) {
 }
 #endif
 
+#if defined(__x86_64__)
+#define WITH_FOLDING __attribute__((target("sse4.2,avx512f,vpclmulqdq")))
+enum { VECTOR = 64, ROUND = 4 * VECTOR };
+static int has_folding;
+// The factors that move both halves of a block by one vector, and by one round.
+static __m128i vector_factors, round_factors;
+
+// The first half of a block has the higher powers. A product of reflected numbers of 64 and 32 bits
+// lies 33 bits too high in its block.
+static __m128i factors(uint32_t byte_count) {
+  const uint32_t one = 0x80000000u, exponent = 8 * byte_count - 33;
+  return _mm_set_epi64x(times_power(one, exponent), times_power(one, exponent + 64));
+}
+
+WITH_FOLDING static inline __m512i fold(__m512i earlier, __m512i factors, __m512i later) {
+  __m512i first = _mm512_clmulepi64_epi128(earlier, factors, 0x00);
+  __m512i second = _mm512_clmulepi64_epi128(earlier, factors, 0x11);
+  return _mm512_xor_si512(_mm512_xor_si512(first, second), later);
+}
+
+// Adds at least one round of bytes to a register.
+WITH_FOLDING static uint32_t update_folding(uint32_t crc, const uint8_t *bytes, size_t byte_count) {
+  const __m512i by_vector = _mm512_broadcast_i32x4(vector_factors);
+  const __m512i by_round = _mm512_broadcast_i32x4(round_factors);
+  __m512i sums[4];
+  for (int i = 0; i < 4; i++) sums[i] = _mm512_loadu_si512(bytes + i * VECTOR);
+  sums[0] = _mm512_xor_si512(sums[0], _mm512_maskz_set1_epi32(1, (int)crc));
+  size_t done = ROUND;
+  for (; byte_count - done >= ROUND; done += ROUND) {
+    for (int i = 0; i < 4; i++) {
+      sums[i] = fold(sums[i], by_round, _mm512_loadu_si512(bytes + done + i * VECTOR));
+    }
+  }
+  __m512i sum = sums[0];
+  for (int i = 1; i < 4; i++) sum = fold(sum, by_vector, sums[i]);
+  for (; byte_count - done >= VECTOR; done += VECTOR) {
+    sum = fold(sum, by_vector, _mm512_loadu_si512(bytes + done));
+  }
+  uint8_t last[VECTOR];
+  _mm512_storeu_si512(last, sum);
+  return update_hardware(update_hardware(0, last, VECTOR), bytes + done, byte_count - done);
+}
+#endif
+
 // Fills the tables before main starts; they are read-only afterwards.
 __attribute__((constructor)) static void fill_tables(void) {
   for (uint32_t b = 0; b < 256; b++) {
@@ -188,6 +238,10 @@ __attribute__((constructor)) static void fill_tables(void) {
   has_instruction = instruction_is_here();
 #if defined(__x86_64__)
   has_carryless = has_instruction && __builtin_cpu_supports("pclmul");
+  has_folding =
+      has_carryless && __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("vpclmulqdq");
+  vector_factors = factors(VECTOR);
+  round_factors = factors(ROUND);
 #endif
   fill_shift(long_shift, LONG_LANE);
   fill_shift(short_shift, SHORT_LANE);
@@ -199,6 +253,9 @@ uint32_t checksum_crc32c_portable(uint32_t crc, const uint8_t *bytes, size_t byt
 }
 
 uint32_t checksum_crc32c(uint32_t crc, const uint8_t *bytes, size_t byte_count) {
+#if defined(__x86_64__)
+  if (has_folding && byte_count >= ROUND) return ~update_folding(~crc, bytes, byte_count);
+#endif
 #if defined(HAS_INSTRUCTION)
   if (has_instruction) return ~update_hardware(~crc, bytes, byte_count);
 #endif
