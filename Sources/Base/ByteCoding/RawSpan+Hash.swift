@@ -8,17 +8,10 @@ extension RawSpan {
   ///
   /// - Complexity: O(*n*)
   package var tableHash: UInt64 {
-    var hasher = Hasher()
     unsafe withUnsafeBytes { buffer in
-      guard let start = buffer.baseAddress, buffer.count >= Self.foldedByteCountMin else {
-        return unsafe hasher.combine(bytes: buffer)
-      }
-      let folded = unsafe checksum_fold(Self.secret, start, buffer.count)
-      hasher.combine(folded.first)
-      hasher.combine(folded.second)
-      hasher.combine(buffer.count)
+      guard let start = buffer.baseAddress else { return unsafe checksum_fold(secret, [0], 0) }
+      return unsafe checksum_fold(secret, start, buffer.count)
     }
-    return UInt64(truncatingIfNeeded: hasher.finalize())
   }
 
   /// The first eight bytes of the SHA-256, for names: nobody can make up one that has a given hash.
@@ -40,11 +33,14 @@ extension RawSpan {
       return unsafe checksum_xxh64(start, buffer.count)
     }
   }
-
-  /// Below this size, `Hasher` alone is as fast.
-  private static let foldedByteCountMin = 96
-  private static let secret = checksum_pair(
-    first: UInt64(truncatingIfNeeded: 1.hashValue),
-    second: UInt64(truncatingIfNeeded: 2.hashValue)
-  )
 }
+
+extension UInt64 {
+  /// A hash for tables, with a random seed in each process.
+  package var tableHash: UInt64 { checksum_fold_word(secret, self) }
+}
+
+private let secret = checksum_pair(
+  first: UInt64(truncatingIfNeeded: 1.hashValue),
+  second: UInt64(truncatingIfNeeded: 2.hashValue)
+)

@@ -35,8 +35,11 @@ typedef struct {
   uint64_t first, second;
 } checksum_pair;
 
-/// Folds 32 bytes or more into two words, which depend on a random secret.
-checksum_pair checksum_fold(checksum_pair secret, const uint8_t *bytes, size_t byte_count);
+/// Returns a hash of some bytes for a table, which depends on a random secret.
+uint64_t checksum_fold(checksum_pair secret, const uint8_t *bytes, size_t byte_count);
+
+/// The same for one word.
+uint64_t checksum_fold_word(checksum_pair secret, uint64_t word);
 
 #if defined(__clang__)
 #pragma clang assume_nonnull end
