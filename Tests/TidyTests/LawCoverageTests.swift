@@ -14,7 +14,7 @@ struct LawCoverageTests {
     // The members of the simulated clusters make these calls. So they do with `handle` and `take`,
     // which this search by name finds in the laws for other types.
     "Cores/WatchCore/WatchableStore": ["unpreparedEventCount", "markReady", "refuse"],
-    "Engines/MVCCStore/Store/KVStore": ["planHashKV", "reserveCapacity"],
+    "Engines/MVCCStore/Store/KVStore": ["planHashKV", "prefetch", "reserveCapacity"],
     // `open` calls `repair`, and `read` changes nothing.
     "Engines/WALStore/WAL": ["repair", "read"],
   ]

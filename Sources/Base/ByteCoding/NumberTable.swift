@@ -65,7 +65,9 @@ package struct NumberTable: Sendable {
   package mutating func reserveCapacity(_ numberCount: Int) {
     guard numberCount * 3 / 2 > slots.count else { return }
     let old = slots
-    slots = [Slot](repeating: Slot(), count: numberCount * 3 / 2)
+    slots = []
+    slots.reserveLargeCapacity(numberCount * 3 / 2)
+    slots.append(contentsOf: repeatElement(Slot(), count: numberCount * 3 / 2))
     for slot in old where slot.hash != 0 { put(slot) }
   }
 

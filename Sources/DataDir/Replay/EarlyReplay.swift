@@ -58,6 +58,8 @@ final class EarlyReplay: CheckFollower {
     cursor.start = EntryLog.SegmentStart(of: batch)
     for item in batch.items {
       let data = batch.bytes.rawSpan.extracting(item.data)
+      // Another core wrote these bytes. Without a prefetch, each field would be a cache miss.
+      data.prefetch()
       let place = EntryPlace(segment: batch.segment, offset: item.offset)
       switch work {
       case .origins(let search): search.take(item.entry, data, at: place)

@@ -147,6 +147,7 @@ extension StateMachine {
       case .range: continue
       case .put(let put):
         guard put.lease == 0 || put.lease > 0 && leases.exists(put.lease) else { return false }
+        if operations.count > 1 { store.prefetch(data.extracting(put.key)) }
       case .deleteRange: break
       }
       isWriting = true

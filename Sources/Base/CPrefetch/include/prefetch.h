@@ -1,7 +1,7 @@
 #pragma once
 #include <stdint.h>
 
-// The processor's prefetch instruction, which Swift does not offer.
+// Hints about the use of memory, which Swift does not offer.
 
 /// Starts to load bytes into the processor's cache, and does not wait for them.
 ///
@@ -12,3 +12,8 @@ static inline void prefetch_bytes(uintptr_t address, intptr_t byte_count) {
     __builtin_prefetch((const void *)(address + (uintptr_t)offset));
   }
 }
+
+/// Asks the kernel for pages of 2 MiB, as far as they fit into some memory that is not used yet.
+///
+/// This is only a hint. A large table then has fewer page faults and fewer misses of the TLB.
+void prefer_huge_pages(uintptr_t address, intptr_t byte_count);

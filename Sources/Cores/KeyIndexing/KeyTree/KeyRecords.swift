@@ -99,7 +99,7 @@ struct KeyRecords<Value: BitwiseCopyable & Sendable>: Sendable {
   func byteCount(of id: RecordID) -> Int { (Self.keyOffset + keyRange(of: id).count + 7) & ~7 }
 
   /// Reserves memory for a number of bytes.
-  mutating func reserveCapacity(_ byteCount: Int) { bytes.reserveCapacity(byteCount) }
+  mutating func reserveCapacity(_ byteCount: Int) { bytes.reserveLargeCapacity(byteCount) }
 
   /// Updates the value of every key, in order of insertion.
   ///

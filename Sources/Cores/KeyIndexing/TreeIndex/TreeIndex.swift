@@ -59,6 +59,9 @@ package struct TreeIndex: Sendable {
     tree.table?.reserveCapacity(keyCount)
   }
 
+  /// Prefetches the hash table slot of a key; does nothing if the index is ordered.
+  package func prefetch(_ key: RawSpan) { tree.table?.prefetch(key.tableHash) }
+
   /// Whether the keys are kept in order; if not, each read of a range sorts them all.
   package var isOrdered: Bool { tree.isOrdered }
 

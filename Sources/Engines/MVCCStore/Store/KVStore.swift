@@ -114,6 +114,9 @@ package final class KVStore {
   /// Reserves memory in the index for a number of keys.
   package func reserveCapacity(keyCount: Int) { index.reserveCapacity(keyCount: keyCount) }
 
+  /// Prefetches the index slot of a key, so that the cache misses of several puts overlap.
+  package func prefetch(_ key: RawSpan) { index.prefetch(key) }
+
   /// Returns the index, with its keys in order if an interval needs that.
   func index(for interval: KeyInterval) -> TreeIndex {
     if case .key = interval { return index }

@@ -108,14 +108,13 @@ struct RowNumbers: Equatable, Sendable {
 extension RevisionKey {
   /// Replaces the contents of an array by the encoded key, reusing its memory.
   func encode(into bytes: inout [UInt8]) {
-    bytes.removeAll(keepingCapacity: true)
-    for shift in stride(from: 56, through: 0, by: -8) {
-      bytes.append(UInt8(truncatingIfNeeded: revision.main >> Int64(shift)))
+    if bytes.count != 17 { bytes = Array(repeating: 0, count: 17) }
+    var fields = bytes.mutableSpan
+    for offset in 0..<8 {
+      fields[offset] = UInt8(truncatingIfNeeded: revision.main >> (56 - 8 * offset))
+      fields[offset + 9] = UInt8(truncatingIfNeeded: revision.sub >> (56 - 8 * offset))
     }
-    bytes.append(UInt8(ascii: "_"))
-    for shift in stride(from: 56, through: 0, by: -8) {
-      bytes.append(UInt8(truncatingIfNeeded: revision.sub >> Int64(shift)))
-    }
+    fields[8] = UInt8(ascii: "_")
     if isTombstone { bytes.append(UInt8(ascii: "t")) }
   }
 }

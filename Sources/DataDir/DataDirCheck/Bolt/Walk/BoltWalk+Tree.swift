@@ -161,8 +161,8 @@ extension BoltWalk {
     }
     let rowCount = estimate(first.batch.rows.count)
     found.audit?.reserveCapacity(rowCount: rowCount, keyByteCount: estimate(first.batch.keys.count))
-    found.rowContents?.reserveCapacity(rowCount)
-    if options.rowFacts == .sums { found.rowSums.reserveCapacity(rowCount) }
+    found.rowContents?.reserveLargeCapacity(rowCount)
+    if options.rowFacts == .sums { found.rowSums.reserveLargeCapacity(rowCount) }
   }
 
   /// Adds the leaves of one batch, in tree order.

@@ -37,7 +37,7 @@ package struct HashKV: Sendable {
   package init(compactRevision: Int64) { self.compactRevision = compactRevision }
 
   /// Reserves memory for rows at or below the compact revision.
-  mutating func reserveCapacity(oldRowCount: Int) { oldRows.reserveCapacity(oldRowCount) }
+  mutating func reserveCapacity(oldRowCount: Int) { oldRows.reserveLargeCapacity(oldRowCount) }
 
   /// Adds a run of rows above the compact revision.
   package mutating func add(newRows crc: UInt32, byteCount: Int) {

@@ -71,9 +71,9 @@ package struct KeyTable: Sendable {
 
   /// Reserves capacity for `keyCount` keys; unused capacity does not become resident memory.
   mutating func reserveCapacity(_ keyCount: Int, keyByteCount: Int) {
-    ends.reserveCapacity(keyCount)
-    states.reserveCapacity(keyCount)
-    arena.reserveCapacity(keyByteCount)
+    ends.reserveLargeCapacity(keyCount)
+    states.reserveLargeCapacity(keyCount)
+    arena.reserveLargeCapacity(keyByteCount)
   }
 
   private func range(_ number: Int) -> Range<Int> {
