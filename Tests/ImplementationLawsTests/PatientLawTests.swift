@@ -8,10 +8,12 @@ import Testing
 private final class LateFailingNode: RaftNode {
   enum Fault: CaseIterable {
     case dropsLongMessages, loadsOnePage, appliesOnlyWithNewEntries
-    case sleepsAfterRemoval, refusesChangeAfterRemoval
+    case sleepsAfterRemoval, refusesChangeAfterRemoval, refusesChangeAfterIdleChange
 
     var law: String {
-      self == .sleepsAfterRemoval || self == .refusesChangeAfterRemoval ? "changes" : "logs"
+      [.sleepsAfterRemoval, .refusesChangeAfterRemoval, .refusesChangeAfterIdleChange].contains(
+        self
+      ) ? "changes" : "logs"
     }
 
     /// The verdict contains one of these texts, which have `|` between them.
@@ -20,7 +22,7 @@ private final class LateFailingNode: RaftNode {
       case .dropsLongMessages, .appliesOnlyWithNewEntries: "stuck"
       case .loadsOnePage: "voteRule|committedAgree|legalSteps|logMatching|stateMachineSafety"
       case .sleepsAfterRemoval: "liveness"
-      case .refusesChangeAfterRemoval: "no follower is removed"
+      case .refusesChangeAfterRemoval, .refusesChangeAfterIdleChange: "no follower is removed"
       }
     }
   }
@@ -28,6 +30,8 @@ private final class LateFailingNode: RaftNode {
   private let node: ReferenceNode
   private let fault: Fault
   private var hasAppliedRemoval = false
+  /// The voters by the entries that it has applied; nil once one of these has added a voter again.
+  private var voters: Set<UInt64>?
   private var unapplied: [NodeEntry] = []
 
   init(_ settings: NodeSettings, _ disk: NodeDisk, _ fault: Fault) throws {
@@ -36,7 +40,9 @@ private final class LateFailingNode: RaftNode {
       disk.entries = Array(disk.entries.prefix(256))
       disk.commit = min(disk.commit, disk.entries.last?.index ?? disk.commit)
     }
-    (node, self.fault) = (try ReferenceNode(settings, disk), fault)
+    (node, self.fault, voters) = (
+      try ReferenceNode(settings, disk), fault, Set(disk.snapshot.voters)
+    )
   }
 
   func handle(_ input: NodeInput) throws {
@@ -44,13 +50,19 @@ private final class LateFailingNode: RaftNode {
     case (.dropsLongMessages, .step(let message)) where message.body.utf8.count > 4_096: break
     case (.sleepsAfterRemoval, .tick) where hasAppliedRemoval: break
     case (.refusesChangeAfterRemoval, .propose(.remove)) where hasAppliedRemoval: break
+    case (.refusesChangeAfterIdleChange, .propose(.remove)) where voters == nil: break
     default: try node.handle(input)
     }
   }
 
   func ready() throws -> NodeReady {
     var ready = try node.ready()
-    for case .remove in ready.committed.map(\.content) { hasAppliedRemoval = true }
+    for content in ready.committed.map(\.content) {
+      if case .add(let id) = content, voters?.insert(id).inserted == false { voters = nil }
+      guard case .remove(let id) = content else { continue }
+      hasAppliedRemoval = true
+      voters?.remove(id)
+    }
     if fault == .appliesOnlyWithNewEntries {
       unapplied += exchange(&ready.committed, with: [])
       if !ready.entries.isEmpty { ready.committed = exchange(&unapplied, with: []) }

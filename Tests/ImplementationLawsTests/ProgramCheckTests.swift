@@ -150,6 +150,18 @@ struct GoProgramTests {
     #expect(run.status == 0 && run.output.ranges(of: "holds").count == 5, "\(run)")
   }
 
+  /// Node 1 knows only the removed node 2, and ignores node 3, whose term is earlier.
+  @Test func `etcd's raft is not accused where only chance lets a candidate catch up`() throws {
+    let choices = """
+      0.0.0.0.1.1.1.0.0.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.1.0.1.0.0.2.0.0.1.0.\
+      0.0.0.0.0.0.1.7.1.2.0.0.0.0.1.14.1.0.0.4.0.0.1.0.0.0.0.0.0.0.1.8.1.1.0.0.1
+      """
+    let run = try Tool.assay(
+      ["raft", "check", "\(goPrograms ?? "")/raftnode", "--law", "together", "--replay", choices]
+    )
+    #expect(run.status == 0 && run.output.contains("does not break the law"), "\(run)")
+  }
+
   @Test func `the index of etcd 3.4.23 shows its known bug in a few steps`() throws {
     let run = try Tool.assay("keyindex", "check", "\(goPrograms ?? "")/treeindex", "--cases", "200")
     #expect(

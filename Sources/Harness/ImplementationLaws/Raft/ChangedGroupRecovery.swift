@@ -49,10 +49,14 @@ struct ChangedGroupRecovery {
   }
 
   /// Removes two followers; a raft that has made the first change must make the second, too.
+  ///
+  /// Between the two, it adds a node that is already a voter; the raft may commit or refuse that.
   func removeFollowers() throws {
     guard group.referee.voters.count > 3, try removeFollower(within: Self.probeTimeouts),
-      try serve() != nil, group.referee.voters.count > 2
+      let leader = try serve()
     else { return }
+    try group.propose(.add(UInt64(leader) + 1), at: leader)
+    guard try serve() != nil, group.referee.voters.count > 2 else { return }
     let isRemoved = try removeFollower(within: NodePatience.timeoutCount)
     try checkLaw(
       .liveness,

@@ -34,10 +34,18 @@ struct RemainingNodes {
     mayBeDisrupted = latest.union(leaders).contains { id in
       record(id).disk.configurations(from: record(id).applied).contains { !ids.isSubset(of: $0) }
     }
+    // A voter that does not know a node never asks it for a vote, and etcd ignores requests of an
+    // earlier term. So nothing tells that node the term, and it catches up only by chance.
+    func isOutrun(_ id: UInt64) -> Bool {
+      ids.map(record).contains { other in
+        other.disk.term > record(id).disk.term
+          && other.disk.configurations(from: other.applied).contains { !$0.contains(id) }
+      }
+    }
     // A node must campaign until its own removal is committed.
     let hasCandidate = latest.contains { id in
       record(id).disk.configurations(from: record(id).applied, upTo: referee.commit)
-        .allSatisfy { $0.contains(id) }
+        .allSatisfy { $0.contains(id) } && !isOutrun(id)
     }
     (self.ids, mustServe) = (
       ids, haveQuorums && hasCandidate && leaders.isSubset(of: referee.voters)
