@@ -34,6 +34,23 @@ struct ReceivedDatabaseTests {
     #expect(run.output.contains("snap.received-unused") == isLost)
   }
 
+  /// In etcd 3.8, a power cut can undo both renames: `tmp*` to `*.snap.db`, and that to `db`.
+  ///
+  /// The case "served" is left out, because etcd deletes temporary files when it starts.
+  @Test(arguments: [("cut", 26), ("healthy", nil)])
+  func `a received database counts also under its temporary name`(path: String, keyCount: Int?)
+    throws
+  {
+    let desk = try Desk(Self.unpack + " && cd \(path)/member/snap && mv *.snap.db tmp2619280861")
+    let run = try desk.run("assay verify \(path) -w json")
+    #expect(run.status == (keyCount == nil ? 0 : 4), "\(run)")
+    #expect(run.output.contains("snap.received-unused") == (keyCount != nil))
+    guard let keyCount else { return }
+    let repair = try desk.run("assay repair \(path) --alone --accept-loss --output new")
+    let keys = try desk.run("assay export new").output.split(separator: "\n")
+    #expect(repair.status == 1 && keys.count == keyCount, "\(repair)")
+  }
+
   @Test func `an export of such a member has the keys that the others served`() throws {
     let run = try Desk(Self.unpack).run("assay export served")
     #expect(run.output.split(separator: "\n").count == 66, "\(run.errors)")

@@ -99,7 +99,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     case .repeatedEvents: [4: 25, 5: 8]
     case .starvedWatch: [4: 31, 5: 13]
     case .lostRevision: [4: 32, 5: 14]
-    case .releasedSnapshot: [4: nil, 5: nil, 6: nil, 7: nil]
+    case .releasedSnapshot: [4: nil, 5: nil, 6: nil, 7: nil, 8: nil]
     case .lostDeletion: [4: 34, 5: 16]
     case .refusedWrite: [4: nil, 5: nil, 6: nil]
     case .lostFirstDeletion: [4: 36, 5: 18]

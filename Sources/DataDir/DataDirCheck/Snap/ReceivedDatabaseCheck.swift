@@ -10,6 +10,7 @@ internal import SnapFormat
 ///
 /// To install one, etcd renames the `.snap.db` file, and closes the old database with the new
 /// consistent index. A power cut can undo the rename. The old database then seems to be up to date.
+/// In 3.8 nothing syncs the folder before that, so the file can even have its temporary name again.
 ///
 /// > Source: formats.md §3.2.
 struct ReceivedDatabaseCheck {
@@ -38,10 +39,10 @@ struct ReceivedDatabaseCheck {
   /// Returns a finding for each received database that has, or may have, writes that were skipped.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(1), unless a `.snap.db` file is left that the WAL has recorded
+  /// - Complexity: O(1), unless a received file is left that the WAL has recorded
   func findings(_ snap: SnapReport, _ wal: WALReport) throws -> [Finding] {
     try snap.files.compactMap { file in
-      guard case .databaseSnapshot(let index) = file.kind, let folder = layout.snap?.path,
+      guard let folder = layout.snap?.path, let index = try index(of: file, in: folder),
         let applied = backend.consistentIndex, applied >= index,
         let own = layout.database, own == layout.lockedDatabase,
         wal.snapshots.contains(where: { $0.snapshot.index == index })
@@ -56,6 +57,8 @@ struct ReceivedDatabaseCheck {
             "\(backend.file) is at entry \(applied), and lacks revision \(revision) of this file",
           expected: "this file in the place of \(backend.file)"
         )
+      // An interrupted transfer leaves such a file on a healthy member.
+      case .unknown where file.kind == .reception: return nil
       case .unknown:
         return Finding(
           .receivedDatabaseUnreadable,
@@ -64,6 +67,15 @@ struct ReceivedDatabaseCheck {
           expected: "this file in the place of \(backend.file), or rows that show it is not needed"
         )
       }
+    }
+  }
+
+  /// Returns the index of a received database; nil for another file, or if nothing shows it.
+  private func index(of file: SnapFileReport, in folder: String) throws -> UInt64? {
+    switch file.kind {
+    case .databaseSnapshot(let index): index
+    case .reception: try rows(at: folder + "/" + file.name)?.consistentIndex
+    case _: nil
     }
   }
 

@@ -34,7 +34,7 @@ extension SnapAudit {
     case .defragmentation:
       return ("a defragmentation that did not finish", "the next start deletes it")
     case .reception:
-      return ("a database from another member that is not complete", "the next start deletes it")
+      return ("a database from another member that was not installed", "the next start deletes it")
     case .broken: return ("a snapshot that a server could not load", nil)
     case .databaseSnapshot(let index):
       guard index != report.loaded?.index else { return nil }

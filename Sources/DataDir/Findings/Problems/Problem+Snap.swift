@@ -139,7 +139,7 @@ extension Problem {
     .error,
     .snap,
     consequence:
-      "etcd ignores the .snap.db file, and serves without these writes; the members differ",
+      "etcd ignores the received file, and serves without these writes; the members differ",
     evidence: .stage(70, reliesOn: [.database, .pages, .index]),
     traits: .spoilsDatabase,
     redacts: .detailsOfKey
