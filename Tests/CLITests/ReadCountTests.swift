@@ -38,7 +38,7 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
     // The proof reads the entries, and replays them by itself.
     Self(words: "verify d", damage: noDatabase, status: 4, ratio: 3.75),
     Self(words: "repair d --output new", damage: noDatabase, status: 1, ratio: 6.15),
-    Self(words: "verify d", damage: zeroPage, status: 4, ratio: 6.55),
+    Self(words: "verify d", damage: zeroPage, status: 4, ratio: 4.85),
     Self(words: "repair d --output new", damage: zeroPage, status: 1, ratio: 6.65),
   ]
 }

@@ -79,7 +79,7 @@ package struct CutEntries {
   ///   - served: The newest row of each key that exists.
   ///   - later: The log that has gone on without these entries.
   /// - Returns: The keys, in no order.
-  package func keys(lackedBy served: [UInt64: HashedRow], after later: HashedLog) -> [[UInt8]] {
+  package func keys(lackedBy served: NewestRows, after later: HashedLog) -> [[UInt8]] {
     let own = Set(log.writes.filter { indexes.contains($0.index) }.map(\.content))
     let puts = later.writes.filter { $0.index >= indexes.lowerBound && $0.kind == .put }
     let newer = Set(puts.map(\.content)).subtracting(own)

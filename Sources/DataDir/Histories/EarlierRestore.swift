@@ -45,7 +45,7 @@ package struct EarlierRestore {
 
   private func loggedRows(upTo index: UInt64) throws -> LoggedRows {
     try LoggedRows(
-      member.rows().rows,
+      RowList(member.rows().rows),
       member.log(),
       applied: index,
       compacted: member.compactRevision

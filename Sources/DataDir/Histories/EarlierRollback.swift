@@ -42,8 +42,8 @@ struct EarlierRollback {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func endOfLoggedRows(in source: SourceReader) throws -> Int64? {
-    let written = Set(try member.log().writes.lazy.map(\.content))
-    let puts = try source.rows().rows.filter { $0.isReached && !$0.isTombstone }
+    let written = ContentTable(try member.log().writes[...])
+    let puts = RowList(try source.rows().rows).keeping { $0.isReached && !$0.isTombstone }
     return puts.drop { !written.contains($0.content) }.prefix { written.contains($0.content) }
       .last?.sum.main
   }

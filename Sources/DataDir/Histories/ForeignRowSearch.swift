@@ -8,7 +8,7 @@ struct ForeignRowSearch {
   private let member: SourceReader
   private let log: HashedLog
   /// The rows that count, with tombstones.
-  private let rows: [HashedRow]
+  private let rows: RowList
   /// The put rows that can be compared with the WAL, and whether each has a matching entry.
   private let puts: [(row: HashedRow, isLogged: Bool)]
   /// The rows that are tied to their entries.
@@ -28,12 +28,12 @@ struct ForeignRowSearch {
 
   init(_ member: SourceReader) throws {
     let (log, all) = (try member.log(), try member.rows().rows)
-    let contents = Set(log.writes.lazy.map(\.content))
+    let contents = ContentTable(log.writes[...])
     let updated = Set(log.writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     // Free pages of a restored database can hold rows that were written after its backup.
     let lastLogged = all.last { !$0.isTombstone && contents.contains($0.content) }?.sum.main ?? 0
     let isWhole = member.damage.hasWholeTree
-    rows = all.filter { row in
+    rows = RowList(all).keeping { row in
       row.isReached
         || row.isIntact && (contents.contains(row.content) || !isWhole && row.sum.main > lastLogged)
     }
@@ -194,7 +194,7 @@ struct ForeignRowSearch {
 
   /// Returns the rows that contradict the revisions with which transactions have compared keys.
   func rowsAtComparedRevisions() -> [HashedRow] {
-    let newest = Dictionary(rows.lazy.filter(\.isReached).map { ($0.content.key, $0) }) { $1 }
+    let newest = NewestRows(rows, where: \.isReached)
     let (compacted, last) = (member.compactRevision, rows.last?.sum.main ?? 0)
     var (found, matches) = ([Revision: HashedRow](), [Int64]())
     for (key, revision) in log.runs.flatMap(comparisons) where revision <= last {
@@ -301,8 +301,8 @@ struct ForeignRowSearch {
   /// The number of keys that lack a put after the last tie, in a whole tree that is ahead of the WAL.
   private var undoneCount: Int {
     guard isWhole, applied > log.runs.last?.upperBound ?? 0, let made = chain.last else { return 0 }
-    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
-    let contents = Set(rows.lazy.map(\.content))
+    let newest = NewestRows(rows)
+    let contents = ContentTable(rows)
     let isCompacted = member.compactRevision > made.revision
     let undone = log.writes.filter { write in
       guard write.index > made.entry, mayCount(write), !contents.contains(write.content) else {

@@ -2,26 +2,6 @@ internal import ByteCoding
 package import DataDirCheck
 package import SchemaFormat
 
-/// Revisions between two rows, in which only a compaction can have hidden further rows.
-package struct RowSpan: Hashable, Sendable {
-  /// The two rows.
-  package var range: ClosedRange<Revision>
-  /// That compaction was at this revision at most; `.max` if nothing shows it.
-  var compacted: Int64
-
-  init(_ range: ClosedRange<Revision>, compacted: Int64) {
-    (self.range, self.compacted) = (range, compacted)
-  }
-
-  /// Returns the last main revision that lacks a row between two neighbors; 0 if there is none.
-  package static func lastMissing(between first: Revision, _ second: Revision) -> Int64 {
-    if second.sub > 0 {
-      return second == Revision(main: first.main, sub: first.sub &+ 1) ? 0 : second.main
-    }
-    return second.main - max(first.main, 1) > 1 ? second.main - 1 : 0
-  }
-}
-
 /// Every row that can be read in a database, and the revisions of which it shows all rows.
 ///
 /// A row is never inserted between two others. So two rows that are neighbors on any page, or in a
@@ -64,7 +44,7 @@ package struct HashedRows: Sendable {
   ) throws {
     guard let pages else { return }
     // An array that grows needs its old memory, too, for a moment.
-    rows.reserveCapacity(pages.damage.isDamaged ? count + count / 4 : count)
+    rows.reserveLargeCapacity(pages.damage.isDamaged ? count + count / 4 : count)
     var (open, leaves) = (ClosedRange<Revision>?.none, LeafList())
     let branches = try pages.forEachRow { row, place, _, _ in
       if pages.damage.isDamaged { leaves.take(row, at: rows.count, place) }
@@ -90,6 +70,8 @@ package struct HashedRows: Sendable {
       spans = shown.map { RowSpan($0, compacted: marks.scheduled) }
     }
     if pages.damage.isDamaged { try take(leaves.all, branches, marks.scheduled, writes) }
+    leaves = LeafList()
+    RowSpan.join(&spans)
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
   }
@@ -137,31 +119,32 @@ package struct HashedRows: Sendable {
     }
     let firstLogged = branches.isEmpty ? nil : Ties.firstLogged(of: rows, try writes())
     let ends = lastCompactionsThatKeep()
-    var parts = leaves.map { leaf in
-      var part = leaf.part
-      part.compaction.most = leaf.rows.reduce(.max) { min($0, ends[$1]) }
-      return part
-    }
+    var lasts = leaves.map { leaf in leaf.rows.reduce(.max) { min($0, ends[$1]) } }
     // No page is newer than the root, unless writes were lost. In that case the mark of the root is
     // used only for its own tree, and only if no row says more.
-    let lastGap = parts.lazy.map(\.compaction.least).max() ?? 0
+    let lastGap = leaves.lazy.map(\.lastGap).max() ?? 0
     let reached = leaves.indices.filter { [rows] in rows[leaves[$0].rows.lowerBound].isReached }
-    let isSilent = reached.allSatisfy { parts[$0].compaction.most == .max }
+    let isSilent = reached.allSatisfy { lasts[$0] == .max }
     let isNewest = compaction != nil || lastGap == 0
     for place in isNewest ? Array(leaves.indices) : isSilent && lastGap <= scheduled ? reached : []
     {
-      parts[place].compaction.most = min(parts[place].compaction.most, scheduled)
+      lasts[place] = min(lasts[place], scheduled)
     }
-    let compacted = Set(rows.lazy.filter { $0.sum.main <= scheduled }.map(\.revision))
+    var compacted: Set<Revision> = []
+    for row in rows
+    where row.sum.main <= scheduled && compacted.count <= Self.compactionBatchRowCount {
+      compacted.insert(row.revision)
+    }
     let isLong = max(Int(clamping: scheduled), compacted.count) > Self.compactionBatchRowCount
     let unfinished = isLong ? scheduled : 0
     let trees = OldTrees(
       branches,
-      zip(leaves.lazy.map(\.page), parts),
+      zip(leaves, lasts).lazy.map { [rows] in ($0.page, $0.part(of: rows, compacted: $1)) },
       firstLogged: firstLogged ?? Self.end,
       unfinished: unfinished
     )
-    leafGaps = trees.spans
+    leafGaps = trees.spans.filter(\.hasRoom)
+    spans.reserveLargeCapacity(spans.count + trees.spans.count + leaves.count + leaves.count / 8)
     spans += trees.spans
     for leaf in leaves {
       let (level, isOfTree) = (trees.compaction(of: leaf.page), trees.leads(to: leaf.page))
@@ -222,10 +205,10 @@ package struct HashedRows: Sendable {
   private func lastCompactionsThatKeep() -> [Int64] {
     var ends = [Int64](repeating: .max, count: rows.count)
     // For each key, the position of its next row.
-    var later: [UInt64: Int] = [:]
+    var later = ContentTable(capacity: rows.count, key: { [rows] in rows[$0].content.key })
     for position in rows.indices.sorted(by: { rows[$0].revision > rows[$1].revision }) {
       let row = rows[position]
-      if let next = later.updateValue(position, forKey: row.content.key) {
+      if let next = later.insert(position) {
         ends[position] = rows[next].revision == row.revision ? ends[next] : rows[next].sum.main - 1
       }
       // Since 3.5.16, a compaction keeps a tombstone at its own revision.
@@ -269,8 +252,10 @@ package struct HashedRows: Sendable {
     return leafGaps
       + shown.flatMap { span in
         let inside = rows[rows.partitioningIndex { $0.revision > span.lowerBound }...]
-          .prefix { $0.revision < span.upperBound }.filter(\.isReached).map(\.revision)
-        let all = [span.lowerBound] + inside + [span.upperBound]
+          .prefix { $0.revision < span.upperBound }.lazy.filter(\.isReached).map(\.revision)
+        var all = [span.lowerBound]
+        all += inside
+        all.append(span.upperBound)
         return gaps(in: all, compacted: compaction.scheduled)
       }
   }

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
@@ -69,8 +70,8 @@ package enum LogEvidence {
     guard let run = log.runs.first(where: { index < $0.upperBound && $0.lowerBound <= index + 1 })
     else { return true }
     let writes = log.writes.filter { $0.index > index && $0.index <= run.upperBound }
-    let (puts, revision) = (Set(writes.lazy.map(\.content)), try database.revision())
-    let made = try source.rows().rows.filter { !$0.isTombstone && puts.contains($0.content) }
+    let (puts, revision) = (ContentTable(writes[...]), try database.revision())
+    let made = try source.rows().rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
     let pending = PendingWrites(writes, after: revision, rows: [])
     return made.allSatisfy { $0.sum.main <= revision || pending.canMake($0, isExact: true) }
   }
@@ -140,7 +141,7 @@ package enum LogEvidence {
     }
     var outcome = Outcome()
     let writes = log.writes.prefix { $0.index <= applied }
-    let rows = try database.rows().rows.filter(\.isReached)
+    let rows = RowList(try database.rows().rows).keeping(\.isReached)
     let made = LoggedRows(rows, log, applied: applied, compacted: database.compactRevision)
     let isContinued = try log.runs.last?.contains(applied &+ 1) == true && database.isSound()
     let lastLogged = try made.isEvidence || !database.isSound() ? made.lastLoggedRow : nil
@@ -156,9 +157,10 @@ package enum LogEvidence {
     // A later leader may have overwritten the entries that are not known to be committed.
     let isOverwritten = database.term ?? 0 > log.term(at: applied) ?? .max
     let run = log.runs.first { $0.contains(applied) && !isOverwritten }
-    let putCount = Set(writes.lazy.filter { $0.kind == .put }.map(\.content)).count
+    var puts: Set<WrittenContent> = []
+    for write in writes where write.kind == .put && puts.count < 8 { puts.insert(write.content) }
     var isWrong =
-      made.lastLoggedRow == nil && putCount >= 8 && (run != nil || database.compactRevision == 0)
+      made.lastLoggedRow == nil && puts.count == 8 && (run != nil || database.compactRevision == 0)
     // The rows after one that the log has made must be of the log, too.
     if let run, let last = made.lastLoggedRow,
       writes.contains(where: { run.contains($0.index) && $0.content == rows[last].content })
@@ -179,17 +181,20 @@ package enum LogEvidence {
   /// With `follow`, no entry is missing between the rows and the writes. The first write to a key
   /// then counts as a mismatch also if it expects a revision after the last row.
   private static func lastExpected(
-    of rows: [HashedRow],
+    of rows: RowList,
     _ writes: ArraySlice<HashedWrite>,
     follow: Bool
   ) -> Int64? {
     let last = follow ? .max : rows.last?.sum.main ?? 1
-    var newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+    let newest = NewestRows(rows)
+    var seen = Numbering()
     var (matches, otherCount) = ([Int64](), 0)
     for write in writes {
       // No key has revision 1, so such a transaction fails on any database.
-      guard write.expectedRevision != 1, let own = newest.removeValue(forKey: write.content.key),
-        let expected = write.expectedRevision, expected > 0, expected <= last
+      guard write.expectedRevision != 1, seen[write.content.key] == nil else { continue }
+      seen.insert(write.content.key)
+      guard let own = newest[write.content.key]?.sum.main, let expected = write.expectedRevision,
+        expected > 0, expected <= last
       else { continue }
       if own == expected { matches.append(own) } else { otherCount += 1 }
     }

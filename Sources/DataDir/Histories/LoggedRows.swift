@@ -44,33 +44,28 @@ struct LoggedRows {
   /// Compares the rows of a tree with the writes up to its consistent index.
   ///
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ rows: [HashedRow], _ log: HashedLog, applied: UInt64, compacted: Int64) {
+  init(_ rows: RowList, _ log: HashedLog, applied: UInt64, compacted: Int64) {
     let writes = log.writes.prefix { $0.index <= applied }
-    let contents = Set(rows.lazy.map(\.content))
-    let stored = writes.indices.filter {
-      writes[$0].kind == .put && contents.contains(writes[$0].content)
-    }
-    // For each content of a row, the positions of the puts that write it.
-    let writesOf = Dictionary(grouping: stored) { writes[$0].content }
-    lastLoggedRow = rows.lastIndex { writesOf[$0.content] != nil }
+    let puts = ContentTable(writes, onlyPuts: true)
+    lastLoggedRow = rows.lastIndex { puts.contains($0.content) }
     // A put that keeps the value or the lease does not show the content of its row.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     let comparable = rows.reversed().lazy.filter {
-      !$0.isTombstone && (writesOf[$0.content] != nil || !updated.contains($0.content.key))
+      !$0.isTombstone && (puts.contains($0.content) || !updated.contains($0.content.key))
     }
     hasUnloggedTail =
-      lastLoggedRow != nil && comparable.first.flatMap { writesOf[$0.content] } == nil
-    matchInOrder(comparable, writesOf, writes)
+      lastLoggedRow != nil && comparable.first.flatMap { puts[$0.content] } == nil
+    matchInOrder(comparable, puts, writes)
     if !isConvincing || log.runs.count != 1 { unloggedCount = 0 }
     let missing =
       if let run = log.runs.first(where: { $0.contains(applied) }) {
         Self.missingLastPuts(of: writes.drop { $0.index < run.lowerBound }, in: rows)
       } else {
         Self.missingPuts(
-          of: writes.filter { writesOf[$0.content] == nil },
+          of: writes,
           in: rows,
           replacedIn: min(
-            rows.first { writesOf[$0.content] != nil }?.sum.main ?? 0,
+            rows.first { puts.contains($0.content) }?.sum.main ?? 0,
             compacted
           )..<compacted
         )
@@ -81,16 +76,27 @@ struct LoggedRows {
   /// Matches the rows, the newest first, with ever earlier writes.
   private mutating func matchInOrder(
     _ rows: some Sequence<HashedRow>,
-    _ writesOf: [WrittenContent: [Int]],
+    _ puts: ContentTable,
     _ writes: ArraySlice<HashedWrite>
   ) {
-    let writesOfKey = Dictionary(grouping: writes.lazy.map(\.content), by: \.key).mapValues {
-      (count: $0.count, areAllSame: Set($0).count == 1)
+    // Groups the puts with equal key and value; a group's ID is the position of its first put.
+    let positions = writes.indices.filter { writes[$0].kind == .put }
+    let firsts = positions.map { Int32(puts[writes[$0].content] ?? $0) }
+    let writesOf = Groups(positions, in: firsts, count: writes.count)
+    // For each write: how many writes its key has had so far, and whether they are all equal.
+    var keys = ContentTable(capacity: writes.count, key: { writes[$0].content.key })
+    var summaries: [(count: Int32, areAllSame: Bool)] = []
+    for position in writes.indices {
+      let earlier = keys.insert(position)
+      let isSame = earlier.map {
+        summaries[$0].areAllSame && writes[$0].content == writes[position].content
+      }
+      summaries.append((earlier.map { summaries[$0].count + 1 } ?? 1, isSame ?? true))
     }
     // The contents of the rows that match so far, and the write of the oldest of them.
     var (matched, earliestWrite) = (Set<WrittenContent>(), Int.max)
     for row in rows where !isConvincing {
-      let candidates = writesOf[row.content] ?? []
+      let candidates = puts[row.content].map { writesOf[Int32($0)] } ?? []
       if candidates.isEmpty { unloggedCount += 1 }
       // Without an earlier write for this row, the sequence ends, and a new one may begin with it.
       if candidates.first ?? .max >= earliestWrite { (matched, earliestWrite) = ([], .max) }
@@ -98,7 +104,8 @@ struct LoggedRows {
       guard let write = earlier.last else { continue }
       matched.insert(row.content)
       (orderedCount, earliestWrite) = (max(orderedCount, matched.count), write)
-      if let key = writesOfKey[row.content.key], !key.areAllSame || row.numbers.version == key.count
+      if let key = keys[row.content.key].map({ summaries[$0] }),
+        !key.areAllSame || row.numbers.version == key.count
       {
         hasChange = true
       }
@@ -109,15 +116,16 @@ struct LoggedRows {
   }
 
   /// Returns the missing puts if the database has applied no entry after some writes.
-  private static func missingLastPuts(of writes: ArraySlice<HashedWrite>, in rows: [HashedRow])
+  private static func missingLastPuts(of writes: ArraySlice<HashedWrite>, in rows: RowList)
     -> [HashedWrite]
   {
-    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
+    let newest = NewestRows(rows)
     let hasRevocation = writes.contains { $0.kind == .revocation }
     let lastRange = writes.last { $0.kind == .range }?.index ?? 0
-    var seen: Set<UInt64> = []
-    return writes.reversed().filter { write in
-      guard seen.insert(write.content.key).inserted, write.kind == .put else { return false }
+    var seen = ContentTable(capacity: writes.count, key: { writes[$0].content.key })
+    let missing = writes.indices.reversed().filter { position in
+      let write = writes[position]
+      guard seen.insert(position) == nil, write.kind == .put else { return false }
       let row = newest[write.content.key]
       let revision = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
       if revision == 0, write.index <= lastRange { return false }
@@ -125,21 +133,22 @@ struct LoggedRows {
       if revision == 0, write.expectedRevision != nil, hasRevocation { return false }
       return row?.content != write.content && write.succeeds(at: revision) == true
     }
+    return missing.map { writes[$0] }
   }
 
   /// Returns the missing puts if later entries, which the WAL lacks, may have changed any key.
   ///
   /// A put without a row is not missing if its key has a later row that a compaction kept instead.
   private static func missingPuts(
-    of writes: [HashedWrite],
-    in rows: [HashedRow],
+    of writes: ArraySlice<HashedWrite>,
+    in rows: RowList,
     replacedIn compacted: Range<Int64>
   ) -> [HashedWrite] {
-    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
-    let replaced = Set(rows.lazy.filter { compacted.contains($0.sum.main - 1) }.map(\.content.key))
+    let (newest, stored) = (NewestRows(rows), ContentTable(rows))
+    let replaced = NewestRows(rows) { compacted.contains($0.sum.main - 1) }
     return writes.filter { write in
-      write.kind == .put && !replaced.contains(write.content.key)
-        && write.succeeds(at: newest[write.content.key] ?? 0) == true
+      write.kind == .put && !stored.contains(write.content) && replaced[write.content.key] == nil
+        && write.succeeds(at: newest[write.content.key]?.sum.main ?? 0) == true
     }
   }
 }

@@ -28,9 +28,9 @@ package struct MissingLeases {
     guard pending.contains(where: { $0.kind == .update }) else { return nil }
     let granted = log.grants.filter { $0.index > applied }.map(\.lease)
     let ids = Set(missing.map(\.lease)).subtracting(granted)
-    let reached = try member.rows().rows.lazy.filter(\.isReached)
-    var stranded = Dictionary(reached.map { ($0.content.key, $0) }) { $1 }
-      .filter { ids.contains($1.lease) }
+    let newest = NewestRows(RowList(try member.rows().rows), where: \.isReached).all
+    var stranded = Dictionary(newest.filter { ids.contains($0.lease) }.map { ($0.content.key, $0) })
+    { $1 }
     // If the database has an alarm, assume that puts are rejected until the next alarm entry.
     let alarmEnd =
       try member.pairs(of: .alarm).pairs.isEmpty

@@ -37,9 +37,12 @@ struct OldTrees {
 
   /// Spans before the first leaf, and from the last row of a leaf to the first row of the next.
   private(set) var spans: [RowSpan] = []
-  /// What the branches above a page show about its compaction.
-  private var inherited: [UInt64: Compaction] = [:]
-  private var parts: [UInt64: Part]
+  /// The pages that have a part.
+  private var numbers: Numbering
+  /// The parts, by these numbers.
+  private var parts: [Part] = []
+  /// What the branches above each of them show about its compaction; nil if none leads to it.
+  private var inherited: [Compaction?] = []
   /// The branches, each after all its children.
   private var order: [UInt64] = []
   private let branches: [UInt64: Branch]
@@ -64,25 +67,31 @@ struct OldTrees {
     unfinished: Int64 = 0
   ) {
     (self.branches, self.firstLogged) = (branches, firstLogged)
-    parts = Dictionary(minimumCapacity: leaves.underestimatedCount + branches.count)
-    for (page, part) in leaves { parts[page] = part }
-    inherited.reserveCapacity(parts.count + branches.count)
+    let count = leaves.underestimatedCount + branches.count
+    numbers = Numbering(capacity: count)
+    parts.reserveLargeCapacity(count)
+    for (page, part) in leaves { set(part, of: page) }
     for page in branches.keys.sorted() { summarize(page, depth: 0) }
+    inherited = Array(repeating: nil, count: parts.count)
+    spans.reserveLargeCapacity(count)
     let firstEnd = branches.values.compactMap(\.last?.first).min() ?? HashedRows.end
     let later = Set(branches.values.flatMap { $0.dropFirst().map(\.first) })
     for page in order.reversed() {
-      guard let part = parts[page], let first = part.first else { continue }
+      guard let number = numbers[page], case let part = parts[number], let first = part.first else {
+        continue
+      }
       var level = part.compaction
       // Without any other sign of a compaction, the leaf before a gap is more likely a stale one.
       if level.least > 0 { level.least = max(level.least, part.lastGap) }
       level.most = level.most < level.least ? .max : max(level.most, unfinished)
-      level.narrow(to: inherited[page])
+      level.narrow(to: inherited[number])
       // If any branch shows a page on its left, it is only a part of a tree.
       if first < firstEnd, !later.contains(first) {
         spans.append(RowSpan(HashedRows.start...first, compacted: level.most))
       }
       for (child, last, next) in children(of: page) {
-        inherited[child, default: level].narrow(to: level)
+        inherited[child] = inherited[child] ?? level
+        inherited[child]?.narrow(to: level)
         guard let last, let next else { continue }
         let gap = RowSpan.lastMissing(between: last, next)
         guard gap == 0 || last < firstLogged && level.least > 0 && gap <= level.most else {
@@ -94,47 +103,55 @@ struct OldTrees {
   }
 
   /// Whether a branch leads to a leaf.
-  func leads(to page: UInt64) -> Bool { inherited[page] != nil }
+  func leads(to page: UInt64) -> Bool { numbers[page].flatMap { inherited[$0] } != nil }
 
   /// Returns what a leaf and all its trees show about its compaction.
   ///
   /// A leaf that is in several trees counts for each, so `least` may be greater than `most`.
   func compaction(of page: UInt64) -> Compaction {
-    guard let own = parts[page]?.compaction else { return Compaction() }
+    guard let number = numbers[page] else { return Compaction() }
+    let own = parts[number].compaction
     // A compaction has stopped inside this leaf.
     guard own.least <= own.most else { return Compaction(least: own.most) }
     var level = own
-    level.narrow(to: inherited[page])
+    level.narrow(to: inherited[number])
     return Compaction(least: min(level.least, own.most), most: max(level.most, own.least))
   }
 
-  /// Returns the children that fit a branch, each with its last row and the first row after it.
-  private func children(of page: UInt64) -> [(page: UInt64, last: Revision?, next: Revision?)] {
+  /// Returns the numbers of the children that fit a branch, each with its last row and the first row after it.
+  private func children(of page: UInt64) -> [(number: Int, last: Revision?, next: Revision?)] {
     let branch = branches[page] ?? []
     return zip(branch, branch.dropFirst().map(\.first) + [nil]).compactMap { child, next in
-      guard let part = parts[child.page], part.first == child.first else { return nil }
+      guard let number = numbers[child.page], case let part = parts[number],
+        part.first == child.first
+      else { return nil }
       if let last = part.last, let next, last >= next { return nil }
-      return (child.page, part.last, next)
+      return (number, part.last, next)
     }
   }
 
   private mutating func summarize(_ page: UInt64, depth: Int) {
-    guard parts[page] == nil, let branch = branches[page], depth < Self.depthMax else { return }
+    guard numbers[page] == nil, let branch = branches[page], depth < Self.depthMax else { return }
     // A branch that leads back to itself finds a part without rows.
-    parts[page] = Part()
+    set(Part(), of: page)
     for child in branch where branches[child.page]?.first?.first == child.first {
       summarize(child.page, depth: depth + 1)
     }
     var part = Part(first: branch.first?.first)
     for (child, last, next) in children(of: page) {
-      part.compaction.narrow(to: parts[child]?.compaction)
-      part.lastGap = max(part.lastGap, parts[child]?.lastGap ?? 0)
+      part.compaction.narrow(to: parts[child].compaction)
+      part.lastGap = max(part.lastGap, parts[child].lastGap)
       if next == nil { part.last = last }
       guard let last, let next, next <= firstLogged else { continue }
       part.lastGap = max(part.lastGap, RowSpan.lastMissing(between: last, next))
     }
-    parts[page] = part
+    set(part, of: page)
     order.append(page)
+  }
+
+  private mutating func set(_ part: Part, of page: UInt64) {
+    let number = numbers.insert(page)
+    if number < parts.count { parts[number] = part } else { parts.append(part) }
   }
 }
 

@@ -12,13 +12,13 @@ enum RowEvidence {
   static func haveOtherCreations(_ one: SourceReader, _ other: SourceReader) throws -> Bool {
     guard try one.isSound() && other.isSound() else { return false }
     let both = try one.revision() < other.revision() ? [one, other] : [other, one]
-    let created = try both.map { source in
-      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.numbers.createRevision) }) {
-        $1
-      }
-    }
+    let newest = try both.map { NewestRows(RowList(try $0.rows().rows)) }
     let end = try both[0].revision()
-    let wrong = created[1].filter { $1 > 0 && $1 <= end && created[0][$0] ?? $1 != $1 }
+    let wrong = newest[1].all.filter { row in
+      let created = row.numbers.createRevision
+      return created > 0 && created <= end
+        && newest[0][row.content.key]?.numbers.createRevision ?? created != created
+    }
     return wrong.count > 1
   }
 
@@ -69,7 +69,7 @@ enum RowEvidence {
       }
     }
     let proofs = try [one, other].map { source in
-      pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
+      ContentTable(pairs.isEmpty ? [] : try source.log().writes[...], onlyPuts: false)
     }
     let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
     let fork = try pairs.indices.first { position in
@@ -121,11 +121,13 @@ enum RowEvidence {
     let end = try both[0].revision()
     guard end > shared else { return nil }
     let newest = try both.map { source in
-      let rows = try source.rows().rows.prefix { $0.sum.main <= end }
-      return Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+      NewestRows(RowList(try source.rows().rows)) { $0.sum.main <= end }
     }
-    let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
-    guard undone.count == 1, let (key, revision) = undone.first else { return undone.values.min() }
+    let undone = newest[0].all.filter {
+      $0.sum.main > shared && newest[1][$0.content.key]?.sum.main ?? .max < $0.sum.main
+    }
+    guard undone.count == 1 else { return undone.first?.sum.main }
+    let (key, revision) = (undone[0].content.key, undone[0].sum.main)
     // One key is enough if its rows share a `create_revision`, which rules out a flipped bit.
     let rows = try both.map { try $0.rows().rows.filter { $0.content.key == key } }
     guard let kept = rows[1].last(where: { $0.sum.main <= end }), !kept.isTombstone else {

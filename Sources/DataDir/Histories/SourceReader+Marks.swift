@@ -195,19 +195,7 @@ extension SourceReader {
   /// Returns the row of each key that exists at a revision, by the hash of the key.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func liveRows(at revision: Int64) throws -> [UInt64: HashedRow] {
-    try rows().rows.prefix { $0.sum.main <= revision }.lazy.filter(\.isReached).live
-  }
-}
-
-extension Sequence<HashedRow> {
-  /// The last row of each key that exists after these rows, by the hash of the key.
-  package var live: [UInt64: HashedRow] {
-    reduce(into: [:]) { live, row in
-      // A revision bump writes a row without a key.
-      if row.content.key != WrittenContent.emptyKey {
-        live[row.content.key] = row.isTombstone ? nil : row
-      }
-    }
+  package func liveRows(at revision: Int64) throws -> NewestRows {
+    NewestRows(liveIn: RowList(try rows().rows)) { $0.isReached && $0.sum.main <= revision }
   }
 }

@@ -252,17 +252,27 @@ package final class SourceReader: Sendable {
   /// Reads the log again, and calls a body with each key that a write names.
   ///
   /// - Throws: `FileError` if the log cannot be read.
-  package func forEachWrittenKey(from index: UInt64 = 0, _ body: (RawSpan) -> Void)
+  package func forEachWrittenKey(
+    from index: UInt64 = 0,
+    until isDone: () -> Bool = { false },
+    _ body: (RawSpan) -> Void
+  )
     throws(FileError)
   {
-    try walk(from: index)?.forEachWrittenKey(progress: progress, body)
+    try walk(from: index)?.forEachWrittenKey(progress: progress, until: isDone, body)
   }
 
   /// Reads the log again, and calls a body with each write and the data of its entry.
   ///
   /// Segments before the one with an index are left out.
-  func forEachWrite(from index: UInt64, _ body: (LoggedWrite, RawSpan) -> Void) throws(FileError) {
-    try forEachEntry(from: index) { _, data in LoggedWrite.visit(data) { body($0, data) } }
+  func forEachWrite(
+    from index: UInt64,
+    until isDone: () -> Bool,
+    _ body: (LoggedWrite, RawSpan) -> Void
+  ) throws(FileError) {
+    try walk(from: index)?.forEachEntry(progress: progress, until: isDone) { _, data in
+      LoggedWrite.visit(data) { body($0, data) }
+    }
   }
 
   /// The same with each entry that can be read, also one that was overwritten later.

@@ -6,9 +6,13 @@ internal import WALFormat
 
 extension WALWalk {
   /// Calls a body with each entry that can be read and its data, also if it was overwritten later.
-  package func forEachEntry(progress: any ProgressSink, _ body: (EntryView, RawSpan) -> Void)
-    throws(FileError)
-  {
+  ///
+  /// It stops after the first entry at which `isDone` returns true.
+  package func forEachEntry(
+    progress: any ProgressSink,
+    until isDone: () -> Bool = { false },
+    _ body: (EntryView, RawSpan) -> Void
+  ) throws(FileError) {
     _ = try forEach(progress: progress) { _, step, window in
       guard case .record(let record) = step, record.kind == .entry else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
@@ -18,15 +22,19 @@ extension WALWalk {
       } catch {
         return true
       }
-      return true
+      return !isDone()
     }
   }
 
   /// Calls a body with each key that a write of these entries names.
-  func forEachWrittenKey(progress: any ProgressSink = SilentProgress(), _ body: (RawSpan) -> Void)
+  func forEachWrittenKey(
+    progress: any ProgressSink = SilentProgress(),
+    until isDone: () -> Bool = { false },
+    _ body: (RawSpan) -> Void
+  )
     throws(FileError)
   {
-    try forEachEntry(progress: progress) { _, data in
+    try forEachEntry(progress: progress, until: isDone) { _, data in
       LoggedWrite.visit(data) { write in
         switch write {
         case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))

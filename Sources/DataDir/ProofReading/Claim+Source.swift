@@ -29,7 +29,7 @@ extension Claim {
     base = .database(facts)
     (start.index, start.revision) = (database.index ?? 0, database.revision)
     (start.compaction, start.buckets) = (database.compaction.scheduled, database.buckets)
-    start.rows = source.isDamaged ? database.rows.filter(\.isReached) : database.rows
+    start.rows = source.isDamaged ? database.rows.keeping(\.isReached) : database.rows
     start.reader = { body in
       try source.forEachRow { row, _, value in if row.isReached { body(row.sum.at, value) } }
     }

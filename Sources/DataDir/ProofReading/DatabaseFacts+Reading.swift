@@ -30,7 +30,7 @@ extension DatabaseFacts {
     let (found, backend, damage) = (try source.rows(), report.parts?.backend, source.damage)
     guard backend != nil || source.consistentIndex != nil || !found.rows.isEmpty else { return nil }
     self.init(path: path)
-    (rows, revision) = (found.rows, try source.revision())
+    (rows, revision) = (RowList(found.rows), try source.revision())
     index = source.consistentIndex.map { min($0, WALReport.indexBound) }
     let isOfOldRelease =
       report.release == .v3_4 || report.findings.contains { $0.problem == .termLeftover }
@@ -64,7 +64,7 @@ extension DatabaseFacts {
       $0.problem == .rowChangedSinceDigest && $0.severity == .error
     }
     let revisions = Set(changed.compactMap(\.place.revision?.key?.revision))
-    changedRows = rows.filter { $0.isReached && revisions.contains($0.revision) }
+    changedRows = rows.keeping { $0.isReached && revisions.contains($0.revision) }
     if report.findings.contains(where: { $0.problem == .databaseRestored }) {
       contradiction = .databaseRestored
     }
@@ -72,8 +72,8 @@ extension DatabaseFacts {
     guard report.kind != .backup, let backend else { return }
     (freeRoots, looseRevision) = (backend.freeRoots, try LooseRevisions(source).all().max() ?? 0)
     guard !damage.isDamaged else { return }
-    laterRows = try source.rows(on: backend.newerOrphans.map(\.page))
-      .filter { [revision] in $0.sum.main > revision }.sorted { $0.revision < $1.revision }
+    laterRows = RowList(try source.rows(on: backend.newerOrphans.map(\.page)))
+      .keeping { [revision] in $0.sum.main > revision }.inOrder { $0.revision < $1.revision }
   }
 
   /// Whether a WAL cannot show an old page, on a disk that is known to have lost writes.

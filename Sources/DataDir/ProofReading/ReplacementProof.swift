@@ -60,13 +60,17 @@ package struct ReplacementProof {
     isBackupDamaged = proof.outcome(of: .base) != .holds
     let objections = Proof.Clause.allCases.flatMap(proof.objections)
 
-    let theirs = Dictionary(claim.start.rows.lazy.map { ($0.revision, $0.sum) }) { $1 }
-    let rows = own.database?.rows.filter(\.isReached) ?? []
-    let rest = rows.filter { theirs[$0.revision]?.isEqual(to: $0.sum) != true }
-    let differing = Set(rest.filter { theirs[$0.revision] != nil }.map(\.content.key))
+    let stored = claim.start.rows
+    func theirs(_ row: HashedRow) -> RowSum? {
+      stored[stored.firstIndex(from: row.revision)...].prefix { $0.revision == row.revision }.last?
+        .sum
+    }
+    let rows = own.database?.rows.keeping(\.isReached) ?? []
+    let rest = rows.keeping { theirs($0)?.isEqual(to: $0.sum) != true }
+    let differing = Set(rest.filter { theirs($0) != nil }.map(\.content.key))
     (rowCount, sameCount) = (rows.count, rows.count - rest.count)
     compactedCount = rest.count { [compaction = claim.start.compaction] in
-      theirs[$0.revision] == nil && $0.sum.main <= compaction
+      theirs($0) == nil && $0.sum.main <= compaction
     }
     let names = try Self.keys(differing.union(objections.flatMap(\.keys)), in: member)
     differingKeys = differing.compactMap { names[$0] }.sorted { $0.lexicographicallyPrecedes($1) }

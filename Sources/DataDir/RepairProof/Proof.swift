@@ -54,7 +54,7 @@ package struct Proof: Sendable {
   package let laggingPaths: [String]
   /// The revision that the entries lead to, before any bump.
   package let lastRevision: Int64
-  private let rows: [HashedRow]
+  private let rows: RowList
   /// A clause that is missing here was not checked.
   private var checked: [Clause: [Objection]] = [:]
   private let resultClause: ResultClause
@@ -100,10 +100,12 @@ package struct Proof: Sendable {
   /// Returns why a clause does not hold.
   package func objections(to clause: Clause) -> [Objection] { checked[clause] ?? [] }
 
-  /// Returns the row of each key that the result serves.
+  /// Returns the row of each key that the result serves, or has served at an earlier revision.
   ///
   /// - Complexity: O(*n*) in the rows
-  package func servedRows() -> [HashedRow] { Array(LiveKeys(rows, at: lastRevision).all) }
+  package func servedRows(upTo revision: Int64 = .max) -> some Sequence<HashedRow> {
+    LiveKeys(rows, at: min(revision, lastRevision)).all
+  }
 
   /// Returns what is wrong with the written files, beyond what was known of the plan.
   package func objections(toWritten result: RepairResult) -> [Objection] {

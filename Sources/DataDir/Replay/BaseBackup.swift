@@ -96,16 +96,13 @@ package struct BaseBackup: Sendable {
         progress: progress
       )
     else { return nil }
-    let right = try source.liveRows(at: .max).mapValues {
-      LastWrite($0.content, lease: $0.lease, at: $0.sum.at, index: 0)
-    }
     let (served, revision) = (try member.liveRows(at: .max), try source.revision())
     // These writes may have succeeded on the member, but failed in the replay.
     let later = try member.log().writes.filter {
       $0.index > index && $0.index <= applied && ($0.kind == .put || $0.expectedRevision != nil)
     }
     let entries = Dictionary(later.map { ($0.content, $0.index) }) { $1 }
-    return right.merging(changes.keys) { $1 }.filter { key, write in
+    func isLost(_ key: UInt64, _ write: LastWrite) -> Bool {
       let row = served[key]
       guard row?.content != write.content else { return false }
       // A row from before the backup can have a value that a later entry puts again.
@@ -115,6 +112,12 @@ package struct BaseBackup: Sendable {
       }
       return row?.sum.main ?? 0 <= write.revision
     }
+    var lost = changes.keys.filter(isLost)
+    for row in try source.liveRows(at: .max).all where changes.keys[row.content.key] == nil {
+      let write = LastWrite(row.content, lease: row.lease, at: row.sum.at, index: 0)
+      if isLost(row.content.key, write) { lost[row.content.key] = write }
+    }
+    return lost
   }
 }
 

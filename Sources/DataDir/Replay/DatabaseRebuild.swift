@@ -22,20 +22,12 @@ package struct DatabaseRebuild: Sendable {
   package let report: ReplayReport
   /// The rows that it will have in all buckets but `key`.
   package let smallBuckets: [EtcdBucket: [StoredRow]]
-  /// The keys whose newest row the old database lacks or has otherwise; nil if that is not known.
-  package let renewedKeys: [(key: [UInt8], revision: Int64)]?
   /// Which rows it will have in bucket `key`.
   private let remainingRows: RemainingRows
 
   /// Rebuilds the database to which a replay has led.
   init(_ replay: FinishedReplay) throws {
     var context = replay.context
-    renewedKeys = context.verified.flatMap { parts in
-      guard context.showsContents, parts.rowSums.count == parts.backend?.rowCount else {
-        return nil
-      }
-      return replay.run?.keys(withoutRowIn: parts.rowSums)
-    }
     context.verified = nil
     self.context = context
     assumptions = replay.assumptions
@@ -111,19 +103,9 @@ package struct DatabaseRebuild: Sendable {
     on fileSystem: any WritableFileSystem
   ) throws -> any WritableFile {
     do {
-      let target = try RebuiltFile(path, on: fileSystem)
-      var outcome = Result<Void, any Error>.success(())
-      context.runner.pipe { (send: (Result<RebuiltFile.Part, any Error>) -> Bool) in
-        do { try replay { send(.success($0)) } } catch { _ = send(.failure(error)) }
-      } consume: { part in
-        outcome = Result { try target.write(try part.get()) }
-        return if case .success = outcome { true } else { false }
+      return try RebuiltFile.write(path, on: fileSystem, runner: context.runner) {
+        try replay(to: $0)
       }
-      let closing = Result { try target.close() }
-      // The first error tells more than that of closing.
-      try outcome.get()
-      try closing.get()
-      return target.file
     } catch let error as BoltStoreError {
       throw ReplayError.failed(path: path, index: lastIndex, .backend(.storage(error)))
     }

@@ -19,6 +19,8 @@ package struct FinishedReplay {
   private var lastBuckets: [EtcdBucket: [StoredRow]] = [:]
   private var lastPasswords: [[UInt8]: PlainPassword] = [:]
   private var lastRows: RemainingRows?
+  /// The result of ``rebuild()``, saved before the replay's memory was freed.
+  private var keptRebuild: Result<DatabaseRebuild?, any Error>?
 
   init(
     _ context: ReplayContext,
@@ -33,11 +35,25 @@ package struct FinishedReplay {
   }
 
   /// Frees most of the memory; the replay cannot proceed then.
-  package mutating func giveUpRun() throws {
+  mutating func giveUpRun() throws {
     if let run { (lastBuckets, lastPasswords) = (try run.smallBuckets(), run.plainPasswords) }
     if !context.endsWithDatabase { lastRows = remainingRows() }
     run = nil
     context.verified?.rowSums = []
+  }
+
+  /// Frees the replay's memory, and keeps only what a repair needs to rebuild the database.
+  ///
+  /// This lowers the peak memory, because a repair next reads all rows and entries.
+  package mutating func keepOnlyRebuild() throws {
+    if run != nil, context.endsWithDatabase { keptRebuild = Result { try rebuild() } }
+    try giveUpRun()
+  }
+
+  /// Returns the database that the whole log leads to; nil if that needs another replay.
+  func rebuild() throws -> DatabaseRebuild? {
+    if let keptRebuild { return try keptRebuild.get() }
+    return report.refusedWrites.isEmpty ? try DatabaseRebuild(continuing: self) : nil
   }
 
   /// Returns whether another state of the database has a row with the same wrong contents.

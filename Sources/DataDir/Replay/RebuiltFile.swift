@@ -1,14 +1,14 @@
 internal import BackendStore
 internal import BoltStore
-internal import Environment
-internal import SchemaFormat
+package import Environment
+package import SchemaFormat
 
-/// The file of a ``DatabaseRebuild`` while it is written.
+/// A database that is made anew, while it is written.
 ///
 /// No commit is synced. One sync at the end is enough, since an unfinished file is not used.
-final class RebuiltFile {
+package final class RebuiltFile {
   /// A part of the database.
-  enum Part: Sendable {
+  package enum Part: Sendable {
     /// The next rows of bucket `key`.
     case rows(EncodedRows)
     /// All other buckets; this part is the last.
@@ -18,15 +18,47 @@ final class RebuiltFile {
   /// Bytes of rows in one commit; writeback is started after each.
   private static let commitByteCount = 4 << 20
 
-  /// The file, to sync it.
-  let file: any WritableFile
+  private let file: any WritableFile
   private let database: Database
   private var transaction: Transaction?
   private var pendingByteCount = 0
 
-  /// Creates an empty database; nothing may exist at the path.
-  init(_ path: String, on fileSystem: any WritableFileSystem) throws {
+  /// Writes a database whose parts another thread makes; the caller makes it durable.
+  ///
+  /// - Parameters:
+  ///   - path: Path of the new file; nothing may exist there.
+  ///   - pageByteCount: Size of its pages; nil for the usual one.
+  ///   - fileSystem: File system of the path.
+  ///   - runner: Runs `produce`.
+  ///   - produce: Hands the parts to its argument, until that returns false.
+  /// - Returns: The file, to sync it.
+  /// - Throws: `BoltStoreError`, `FileError` or the error of `produce`; the file is then not complete.
+  package static func write(
+    _ path: String,
+    pageByteCount: Int? = nil,
+    on fileSystem: any WritableFileSystem,
+    runner: any WorkRunner,
+    _ produce: @escaping @Sendable ((Part) -> Bool) throws -> Void
+  ) throws -> any WritableFile {
+    let target = try RebuiltFile(path, pageByteCount, on: fileSystem)
+    var outcome = Result<Void, any Error>.success(())
+    runner.pipe { (send: (Result<Part, any Error>) -> Bool) in
+      do { try produce { send(.success($0)) } } catch { _ = send(.failure(error)) }
+    } consume: { part in
+      outcome = Result { try target.write(try part.get()) }
+      return if case .success = outcome { true } else { false }
+    }
+    let closing = Result { try target.close() }
+    // The first error tells more than that of closing.
+    try outcome.get()
+    try closing.get()
+    return target.file
+  }
+
+  private init(_ path: String, _ pageByteCount: Int?, on fileSystem: any WritableFileSystem) throws
+  {
     var options = BackendOptions().storage
+    if let pageByteCount { options.pageByteCount = pageByteCount }
     (options.noSync, options.noGrowSync) = (true, true)
     options.initialMapByteCount = 0
     // Nearly all pages are written only once.
@@ -38,7 +70,7 @@ final class RebuiltFile {
   /// Writes the next part.
   ///
   /// - Complexity: O(*n*) in its bytes
-  func write(_ part: Part) throws(BoltStoreError) {
+  private func write(_ part: Part) throws(BoltStoreError) {
     switch part {
     case .rows(let rows):
       let target = try bucket(.key)
@@ -59,7 +91,7 @@ final class RebuiltFile {
   }
 
   /// Closes the database, without what is not committed.
-  func close() throws(BoltStoreError) {
+  private func close() throws(BoltStoreError) {
     transaction.take()?.rollback()
     try database.close()
   }

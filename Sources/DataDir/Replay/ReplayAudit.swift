@@ -49,7 +49,8 @@ package struct ReplayAudit<Runner: WorkRunner> {
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let early = EarlyReplay(replayer)
     var report = try verifier.verify(path, walDirectory: walDirectory, follower: early)
-    let replay = try run(on: &report, early)
+    var replay = try run(on: &report, early)
+    if report.verdict == .errors { try replay?.keepOnlyRebuild() }
     // They are only for the replay, and large.
     report.parts?.rowSums = []
     return (report, replay)

@@ -164,6 +164,7 @@ final class ReplayRun {
       return wantsMore
     }
     rows.select(remaining)
+    machine.store.reserveCapacity(keyCount: remaining.sums.count)
     try rows.copyBase(while: sendIfFull)
     guard wantsMore else { return false }
     try applyEntries(after: baseIndex, through: last) { entry, data, _ in
@@ -197,30 +198,6 @@ final class ReplayRun {
 
   /// The contents of the first rows that the database lacks or has otherwise, as far as they were kept.
   var suspectRows: [RevisionKey: ReplayedRows.Original] { rows.originals }
-
-  /// Returns the keys whose newest row is not among some rows, each with the revision of that row.
-  ///
-  /// - Complexity: O(*n* log *n*) in the keys
-  func keys(withoutRowIn stored: [RowSum]) -> [(key: [UInt8], revision: Int64)] {
-    var next = 0
-    var isStored = [Bool](repeating: false, count: rows.records.count)
-    for sum in stored {
-      if next == isStored.count || !rows.records[next].sum.isOfRow(sum) {
-        next = rows.position(of: sum)
-      }
-      guard next < isStored.count, rows.records[next].sum.isOfRow(sum) else { continue }
-      isStored[next] = rows.records[next].sum.isEqual(to: sum)
-      next += 1
-    }
-    let lacking = Set(
-      isStored.indices.lazy.filter { !isStored[$0] }.map { self.rows.records[$0].sum.at.revision }
-    )
-    var found: [(key: [UInt8], revision: Int64)] = []
-    machine.store.index.visitAll(at: machine.revision) { key, state in
-      if lacking.contains(state.modified) { found.append((key.array(), state.modified.main)) }
-    }
-    return found.sorted { $0.key.lexicographicallyPrecedes($1.key) }
-  }
 
   /// Index of the last entry that the initial state contains.
   ///

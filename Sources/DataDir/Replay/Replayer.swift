@@ -205,11 +205,7 @@ package struct Replayer {
     flags: ApplyFlags = ApplyFlags(),
     endsAtHole: Bool = false
   ) throws -> DatabaseRebuild {
-    if let replay, replay.report.refusedWrites.isEmpty,
-      let rebuild = try DatabaseRebuild(continuing: replay)
-    {
-      return rebuild
-    }
+    if let rebuild = try replay?.rebuild() { return rebuild }
     let log = try openLog(layout, path: path)
     var survey = try log.survey(progress: progress)
     if endsAtHole { survey = survey.runs.first ?? survey }

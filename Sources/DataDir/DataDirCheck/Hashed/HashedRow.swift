@@ -48,6 +48,9 @@ package struct VersionNumbers: BitwiseCopyable, Equatable, Sendable {
 
 /// A row of a database, without its bytes.
 package struct HashedRow: BitwiseCopyable, Sendable {
+  /// Which B+trees reach a row; stored in one byte, to keep a row at 80 bytes.
+  private enum Tree: BitwiseCopyable { case none, current, old, both }
+
   /// Its revision, and the checksum of its bytes.
   package let sum: RowSum
   /// Its key and value.
@@ -60,10 +63,7 @@ package struct HashedRow: BitwiseCopyable, Sendable {
   package var lastAlive: Int64 = 0
   /// The page with its leaf; 0 if the leaf lies inside another page.
   package var page: UInt32 = 0
-  /// Whether the tree of the database leads to it.
-  package var isReached = true
-  /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
-  package var isOfOldTree = false
+  private var tree = Tree.current
   /// Whether its page is damaged, or its value has a sector of zeros.
   package var isTouched = false
   /// Whether it continues in an overflow page that may belong to another leaf.
@@ -89,11 +89,26 @@ package struct HashedRow: BitwiseCopyable, Sendable {
     (self.sum, self.content, self.lease, self.numbers) = (sum, content, lease, numbers)
   }
 
+  /// Whether the tree of the database leads to it.
+  package var isReached: Bool {
+    get { tree == .current || tree == .both }
+    set { tree = newValue ? isOfOldTree ? .both : .current : isOfOldTree ? .old : .none }
+  }
+
+  /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
+  package var isOfOldTree: Bool {
+    get { tree == .old || tree == .both }
+    set { tree = newValue ? isReached ? .both : .old : isReached ? .current : .none }
+  }
+
   /// Its revision.
   package var revision: Revision { sum.at.revision }
 
   /// Whether it deletes its key.
   package var isTombstone: Bool { sum.at.isTombstone }
+
+  /// Whether a client has written it; `--bump-revision` writes a row without a key.
+  package var isPut: Bool { !isTombstone && content.key != WrittenContent.emptyKey }
 
   /// Whether nothing speaks against its bytes; a later commit may use the overflow of a free page.
   package var isIntact: Bool {

@@ -43,7 +43,7 @@ extension Comparison {
       guard let first = cuts.map(\.indexes.lowerBound).min(),
         let last = cuts.map(\.indexes.upperBound).max()
       else { continue }
-      let served = try database?.reader.liveRows(at: .max) ?? [:]
+      let served = try database?.reader.liveRows(at: .max) ?? NewestRows([])
       let keys = try cuts.flatMap { $0.keys(lackedBy: served, after: try newest.reader.log()) }
       ownKeys[position] = Set(keys + (ownKeys[position] ?? [])).sorted {
         $0.lexicographicallyPrecedes($1)

@@ -119,7 +119,7 @@ extension Comparison {
       relative.relation.kind == .forked
     else { return nil }
     let (served, shared) = (try newest.liveRows(at: .max), relative.relation.sharedRevision ?? 0)
-    let known = Set(try newest.log().writes.map(\.content))
+    let known = ContentTable(try newest.log().writes[...])
     let rows = try own.rows().rows.filter {
       $0.isIntact && $0.sum.main > shared && !$0.isTombstone && !known.contains($0.content)
         && served[$0.content.key]?.content != $0.content
@@ -239,13 +239,18 @@ extension Comparison {
   /// - Returns: The keys; nil if a group has no database that can be read.
   private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
     guard let own = own?.reader, !others.isEmpty else { return nil }
-    var rows = try own.liveRows(at: .max)
+    let live = try own.liveRows(at: .max)
+    var rows = RowList(try own.rows().rows).keeping {
+      $0.isReached && live[$0.content.key]?.isSame(as: $0) == true
+    }
     for group in others where !rows.isEmpty {
       guard let other = newestDatabase(of: group)?.reader else { return nil }
       let (theirs, pending) = (try other.liveRows(at: .max), try own.keysAppliedByOne(of: other))
-      rows = rows.filter { theirs[$0]?.isSame(as: $1) != true && !pending.contains($0) }
+      rows = rows.keeping {
+        theirs[$0.content.key]?.isSame(as: $0) != true && !pending.contains($0.content.key)
+      }
     }
-    return try rows.values.ordered { $0.revision < $1.revision }.map(own.name)
+    return try rows.map(own.name)
       .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
@@ -359,7 +364,7 @@ extension SourceReader {
   /// Returns the rows that differ in `other`, or are missing there although not compacted.
   fileprivate func rows(differingFrom other: SourceReader) throws -> [HashedRow] {
     let (theirs, last) = (try other.rows(), try other.revision())
-    let live = Set(try liveRows(at: .max).values.map(\.revision))
+    let live = Set(try liveRows(at: .max).all.map(\.revision))
     return try rows().rows.filter { row in
       guard row.isReached, row.sum.main <= last else { return false }
       let copies = theirs.copies(at: row.revision).filter(\.isReached)

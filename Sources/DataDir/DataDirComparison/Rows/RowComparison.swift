@@ -35,12 +35,14 @@ struct RowSide: Sendable {
   private func keyDifference(_ other: RowSide, at boundary: Int64) throws -> HashedRow? {
     let (own, theirs) = (try source.liveRows(at: boundary), try other.source.liveRows(at: boundary))
     // A later compaction may have removed the old row of a key that was changed since.
-    var rows = own.compactMap { key, row -> HashedRow? in
-      guard let match = theirs[key] else { return other.compactRevision > boundary ? nil : row }
+    var rows = own.all.compactMap { row -> HashedRow? in
+      guard let match = theirs[row.content.key] else {
+        return other.compactRevision > boundary ? nil : row
+      }
       return match.isSame(as: row) ? nil : match.sum.main > row.sum.main ? match : row
     }
     if compactRevision <= boundary {
-      rows += theirs.lazy.filter { own[$0.key] == nil }.map(\.value)
+      rows += theirs.all.filter { own[$0.content.key] == nil }
     }
     let oldest = rows.min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) }
     // After a fork, one side may have deleted and compacted a row that both once had.

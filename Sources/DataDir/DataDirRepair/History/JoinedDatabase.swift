@@ -10,6 +10,7 @@ internal import Findings
 package import Histories
 internal import ProtoWire
 package import RepairProof
+internal import Replay
 internal import SchemaFormat
 
 /// A new database with everything that can be read of a damaged one, and of all other sources.
@@ -93,10 +94,7 @@ package struct JoinedDatabase: Sendable {
   /// `replacesRest`, a lease that no source has gets a placeholder.
   private mutating func addLeasesOfKeys(from sources: [SourceReader], replacesRest: Bool) throws {
     guard replacesRest || !sources.isEmpty else { return }
-    let newest = Dictionary(try rows.hashedRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
-    var missing = Set(
-      newest.values.filter { $0 != 0 }.map { UInt64(bitPattern: $0).bigEndianBytes }
-    )
+    var missing = Set(try rows.leases().map { UInt64(bitPattern: $0).bigEndianBytes })
     missing.subtract((buckets[.lease] ?? [:]).keys)
     for source in sources where !missing.isEmpty {
       for (id, lease) in try source.knownLeases() where missing.remove(id) != nil {
@@ -130,12 +128,14 @@ package struct JoinedDatabase: Sendable {
     var start = Claim.Start()
     (start.index, start.revision, start.compaction) = (consistentIndex, revision, compacted)
     (start.rows, start.buckets) = (try rows.hashedRows(), buckets)
-    start.reader = { try rows.forEachRow($0) }
+    start.reader = { body in
+      try rows.forEachRow { at, value in
+        body(at, value)
+        return true
+      }
+    }
     return start
   }
-
-  /// Returns the keys whose newest row the member's own database lacks or has otherwise.
-  func renewedKeys() throws -> [(key: [UInt8], revision: Int64)] { try rows.renewedKeys() }
 
   /// Takes each bucket from the first tree in which it is whole, or else the first that has it.
   private mutating func readBuckets(from trees: [SalvageTree]) throws {
@@ -167,33 +167,35 @@ extension JoinedDatabase {
     to path: String,
     on fileSystem: any WritableFileSystem
   ) throws -> any WritableFile {
-    try PendingRows.writeDatabase(path, root.browser.pageByteCount, on: fileSystem, copy)
+    progress.begin("write", totalByteCount: root.browser.fileByteCount)
+    do {
+      return try RebuiltFile.write(
+        path,
+        pageByteCount: root.browser.pageByteCount,
+        on: fileSystem,
+        runner: source.runner
+      ) { try copy(to: $0) }
+    } catch let error as BoltStoreError {
+      throw MemberFilesError.database(error)
+    }
   }
 
-  private func copy(to database: Database) throws {
-    try database.update { transaction throws(BoltStoreError) in
-      for bucket in EtcdBucket.allCases {
-        _ = try transaction.createBucket(Array(bucket.rawValue.utf8))
-      }
+  /// Passes each part of the database to `send`, until that returns false.
+  private func copy(to send: (RebuiltFile.Part) -> Bool) throws {
+    var batch = EncodedRows()
+    let isComplete = try rows.forEachRow { at, value in
+      let key = at.encoded
+      progress.advance(byteCount: key.count + value.byteCount)
+      batch.append(key: key.rawSpan) { $0.append(value) }
+      return !batch.isFull || send(.rows(exchange(&batch, with: EncodedRows())))
     }
-    for bucket in EtcdBucket.allCases {
-      guard let pairs = buckets[bucket] else { continue }
-      var batch = PendingRows(database, Array(bucket.rawValue.utf8))
-      for (key, value) in pairs.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-        try batch.put(key, value)
-      }
-      try batch.flush()
+    guard isComplete, send(.rows(batch)) else { return }
+    var small: [EtcdBucket: [StoredRow]] = [:]
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      small[bucket] = (buckets[bucket] ?? [:]).map { StoredRow($0, $1) }
+        .sorted { $0.key.lexicographicallyPrecedes($1.key) }
     }
-    progress.begin("write", totalByteCount: root.browser.fileByteCount)
-    var batch = PendingRows(database, Array(EtcdBucket.key.rawValue.utf8))
-    try rows.forEachRow { at, bytes in
-      let (key, value) = (at.encoded, bytes.array())
-      progress.advance(byteCount: key.count + value.count)
-      try batch.put(key, value)
-    }
-    try batch.flush()
-    // With an empty commit, both meta pages lead to the same rows.
-    try database.update { _ in }
+    _ = send(.smallBuckets(small))
   }
 }
 

@@ -14,16 +14,7 @@ internal import SchemaFormat
 ///
 /// > Source: formats.md §7.4.
 struct JoinedRows: Sendable {
-  /// A row, without its bytes.
-  private struct Row {
-    var at: RevisionKey
-    var content: WrittenContent
-    var numbers = VersionNumbers()
-    /// Position of its copy among the known rows; nil if it is made from the log.
-    var copy: Int?
-    /// Position of the write that it is made from.
-    var write: Int?
-  }
+  private typealias Row = ChosenRows.Row
 
   /// Whether the rows of some key have a gap that no compaction explains.
   private(set) var lacksHistory = false
@@ -32,8 +23,8 @@ struct JoinedRows: Sendable {
 
   /// Up to this revision, each key has only its last row.
   let compacted: Int64
-  private let known: KnownRows
-  private var rows: [Row] = []
+  private var rows: ChosenRows
+  private var known: KnownRows { rows.known }
   /// For each key that exists, the revision of the row after the last gap in its versions.
   private var gapEnds: [UInt64: Revision] = [:]
   private var puts: [WrittenContent: KeyValue] = [:]
@@ -60,17 +51,18 @@ struct JoinedRows: Sendable {
     keeping tree: SourceReader? = nil
   ) throws {
     let last = end.revisions.upperBound
-    (known, self.compacted) = (history.rows, compacted ?? last)
+    (rows, self.compacted) = (ChosenRows(from: history.rows), compacted ?? last)
     let start = compacted.map { history.moment(atRevision: min($0, last)) } ?? end
-    rows.reserveCapacity(known.count + known.count / 16)
     var made = try takeKeys(of: history, proven: try related.history(), at: start, keeping: tree)
     if self.compacted < last {
       let later = self.compacted + 1...last
-      rows += known.positions(in: later).lazy.filter { !history.isReplaced($0) }.map(row(copying:))
+      for position in known.positions(in: later) where !history.isReplaced(position) {
+        rows.append(copying: position)
+      }
       made += try lostChanges(in: later, history, related)
     }
     place(made)
-    dropDeletedKeys(of: history, at: end)
+    if compacted != nil { dropDeletedKeys(of: history, at: end) }
     mendChains(history)
     puts = try SourceLookup(related).puts(
       Set(rows.lazy.filter { $0.copy == nil && !$0.at.isTombstone }.map(\.content))
@@ -90,11 +82,6 @@ struct JoinedRows: Sendable {
     }
   }
 
-  private func row(copying position: Int) -> Row {
-    let row = known[position]
-    return Row(at: row.sum.at, content: row.content, numbers: row.numbers, copy: position)
-  }
-
   /// Takes the row of each key at a moment, and returns those that must be made from the log.
   private mutating func takeKeys(
     of history: KnownHistory,
@@ -102,25 +89,25 @@ struct JoinedRows: Sendable {
     at moment: KnownHistory.Moment,
     keeping tree: SourceReader?
   ) throws -> [Row] {
-    let old = try tree?.rows().rows.prefix { $0.sum.main <= moment.revisions.upperBound } ?? []
-    // For each key its last row in the tree, and for a row the one before it; most keys have one.
-    var (newest, earlier) = ([UInt64: Int](), [Int: Int]())
-    for position in known.positions(in: 0...moment.revisions.upperBound) {
+    let (old, known) = (try tree?.rows().rows ?? [], known)
+    func isInTree(_ position: Int) -> Bool {
       let row = known[position]
-      let copies = old[old.partitioningIndex { $0.revision >= row.revision }...]
-      guard copies.prefix(while: { $0.revision == row.revision }).contains(where: \.isReached),
-        !history.isReplaced(position)
-      else { continue }
-      earlier[position] = newest.updateValue(position, forKey: row.content.key)
+      guard row.sum.main <= moment.revisions.upperBound, !history.isReplaced(position) else {
+        return false
+      }
+      return row.isReached && known.source(at: position) === tree
+        || old[old.partitioningIndex { $0.revision >= row.revision }...]
+          .prefix { $0.revision == row.revision }.contains(where: \.isReached)
     }
     var lost: [Row] = []
     let shown = try tree?.rows().shown ?? []
-    for key in history.keys.sorted() {
+    for key in history.keys {
       guard let version = history.state(of: key, at: moment).lastCertain else { continue }
-      if case .row(let position) = version.origin, newest[key] == position {
-        rows += sequence(first: position) { earlier[$0] }.reversed().map(row(copying:))
+      let all = history.rowPositions(of: key)
+      if case .row(let position) = version.origin, all.last(where: isInTree) == position {
+        for position in all where isInTree(position) { rows.append(copying: position) }
       } else if case .row(let position) = version.origin, version.isLive {
-        rows.append(row(copying: position))
+        rows.append(copying: position)
       } else if case .write(let position) = version.origin, let content = version.content,
         history.write(at: position).kind == .put
       {
@@ -174,17 +161,18 @@ struct JoinedRows: Sendable {
       row.at = RevisionKey(revision: next, isTombstone: row.at.isTombstone)
       rows.append(row)
     }
-    rows.sort { $0.at.revision < $1.at.revision }
+    rows.sort()
   }
 
   /// Leaves out the keys that were deleted by a change of which no row can be made.
   private mutating func dropDeletedKeys(of history: KnownHistory, at end: KnownHistory.Moment) {
-    let isLive = Dictionary(rows.lazy.map { ($0.content.key, !$0.at.isTombstone) }) { $1 }
-    let deleted = Set(
-      isLive.lazy.filter { $1 && history.state(of: $0, at: end).lastCertain?.isLive == false }
-        .map(\.key)
-    )
-    rows.removeAll { deleted.contains($0.content.key) }
+    let chosen = rows
+    var deleted: Set<UInt64> = []
+    for position in chosen.newestPositions() where !chosen[position].at.isTombstone {
+      let key = chosen[position].content.key
+      if history.state(of: key, at: end).lastCertain?.isLive == false { deleted.insert(key) }
+    }
+    rows.removeAll { deleted.contains(chosen[$0].content.key) }
     lacksHistory = !deleted.isEmpty
   }
 
@@ -194,12 +182,12 @@ struct JoinedRows: Sendable {
   /// and earlier ones give way.
   private mutating func mendChains(_ history: KnownHistory) {
     // For each key its last row so far, and for each row the one before it that stays.
-    var (newest, before) = ([UInt64: Int](), [Int32?](repeating: nil, count: rows.count))
+    var (newest, before) = (rows.keyTable(), [Int32?](repeating: nil, count: rows.count))
     var superseded: Set<Int> = []
     // A restore with `--bump-revision` writes a row without a key.
     for place in rows.indices where rows[place].content.key != WrittenContent.emptyKey {
       let (row, main) = (rows[place], rows[place].at.revision.main)
-      var earlier = newest.updateValue(place, forKey: row.content.key)
+      var earlier = newest.insert(place)
       let last = earlier.flatMap { rows[$0].at.isTombstone ? nil : rows[$0].numbers } ?? .init()
       var numbers = row.numbers
       if let write = row.write, !row.at.isTombstone {
@@ -229,12 +217,10 @@ struct JoinedRows: Sendable {
       if row.at.isTombstone || !isNext {
         gapEnds[row.content.key] = row.at.isTombstone ? nil : row.at.revision
       }
-      rows[place].numbers = numbers
+      rows.setNumbers(numbers, at: place)
       before[place] = earlier.map(Int32.init)
     }
-    if !superseded.isEmpty {
-      rows = rows.indices.filter { !superseded.contains($0) }.map { rows[$0] }
-    }
+    rows.removeAll(at: superseded.contains)
   }
 
   /// Leaves out the rows of each key that come before a gap in its versions.
@@ -244,48 +230,47 @@ struct JoinedRows: Sendable {
   ///
   /// > Source: `restoreIntoIndex` in `server/storage/mvcc/kvstore.go`.
   mutating func dropRowsBeforeGaps() {
-    rows.removeAll { [gapEnds] row in
-      gapEnds[row.content.key].map { row.at.revision < $0 } ?? false
+    rows.removeAll { [gapEnds, rows] position in
+      gapEnds[rows[position].content.key].map { rows[position].at.revision < $0 } ?? false
     }
   }
 
   /// Calls a body with each row and its encoded value, in revision order.
   ///
+  /// - Returns: False if the body has stopped that, by returning false.
   /// - Throws: `FileError` if a source cannot be read, or has changed.
   /// - Complexity: O(*n*) in the bytes of the rows
-  func forEachRow(_ body: (RevisionKey, RawSpan) throws -> Void) throws {
+  @discardableResult
+  func forEachRow(_ body: (RevisionKey, RawSpan) throws -> Bool) throws -> Bool {
     var reader = KnownRowReader(known)
-    for row in rows {
+    return try rows.allSatisfy { row in
       let value = try value(of: row, &reader)
-      try body(row.at, value.rawSpan)
+      return try body(row.at, value.rawSpan)
     }
   }
 
   /// Returns the hashes of all rows; only rows that are not copied unchanged are read.
   ///
   /// - Throws: `FileError` if a source cannot be read, or has changed.
-  func hashedRows() throws -> [HashedRow] {
-    var reader = KnownRowReader(known)
-    return try rows.map { row in
-      if let copy = row.copy, row.numbers == known[copy].numbers { return known[copy] }
+  func hashedRows() throws -> RowList {
+    var (list, reader) = (known.emptyList(), KnownRowReader(known))
+    for row in rows {
+      if let copy = row.copy, row.numbers == known[copy].numbers {
+        known.append(copy, to: &list)
+        continue
+      }
       let value = try value(of: row, &reader)
-      return HashedRow(row.at, try KeyValueView(decoding: value.rawSpan), in: value.rawSpan)
+      list.append(HashedRow(row.at, try KeyValueView(decoding: value.rawSpan), in: value.rawSpan))
     }
+    return list
   }
 
-  /// Returns the keys whose newest row is not that of the member's own tree.
+  /// The leases of the keys that exist.
   ///
   /// - Throws: `FileError` if a source cannot be read, or has changed.
-  func renewedKeys() throws -> [(key: [UInt8], revision: Int64)] {
-    var (renewed, reader) = ([UInt64: Row](), KnownRowReader(known))
-    for row in rows {
-      let isOwn = row.copy.map { known.isOfOwnTree($0) && row.numbers == known[$0].numbers }
-      renewed[row.content.key] = isOwn == true || row.at.isTombstone ? nil : row
-    }
-    return try renewed.values.ordered { $0.at.revision < $1.at.revision }.map { row in
-      let value = try value(of: row, &reader)
-      return (try KeyValue(decoding: value.rawSpan).key, row.at.revision.main)
-    }
+  func leases() throws -> Set<Int64> {
+    let hashed = try hashedRows()
+    return Set(rows.newestPositions().lazy.map { hashed[$0].lease }.filter { $0 != 0 })
   }
 
   private func value(of row: Row, _ reader: inout KnownRowReader) throws -> [UInt8] {
@@ -314,6 +299,7 @@ struct JoinedRows: Sendable {
     try forEachRow { at, value in
       let key = value.array(try KeyValueView(decoding: value).key)
       if !key.isEmpty { keys.append((key, at.revision)) }
+      return true
     }
     var reader = KnownRowReader(known)
     return ExportedKeys(keys, at: compacted, buckets: buckets) { revision in

@@ -149,7 +149,7 @@ extension RepairPlan {
     -> Proof
   {
     let proof = try Proof(of: claim, in: try pool.all().filter { !paths.contains($0.path) })
-    (self.proof, own) = (proof, pool.related.own)
+    (self.proof, lookup) = (proof, SourceLookup(pool.related))
     losses = try LossList.losses(by: proof, of: claim, in: pool)
     basis = ProofBasis(claim)
     return proof

@@ -142,8 +142,8 @@ package struct RepairPlan: Sendable {
   var mendedPaths: Set<String> = []
   /// The database before old rows were left out for a compaction; nil if there is none.
   var uncompacted: DatabaseSource?
-  /// The rows and entries of what is repaired; nil without a proof.
-  var own: SourceReader?
+  /// Finds the keys of the rows and entries of all sources; nil without a proof.
+  var lookup: SourceLookup?
   /// Reads the sources, also around bad sectors.
   let reader: any FileSystem
 

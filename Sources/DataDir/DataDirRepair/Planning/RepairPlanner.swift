@@ -151,12 +151,14 @@ package struct RepairPlanner<Runner: WorkRunner> {
   {
     guard goal.scope == .everything, goal.goesOnAlone || !own.needsNoRepair else { return [] }
     let members = ([own] + (goal.goesOnAlone ? others : [])).filter { $0.origin == nil }
-    let paths = members.compactMap(\.parts).flatMap { parts in
+    let paths = members.flatMap { member -> [String] in
+      guard let parts = member.parts else { return [] }
       let folder = parts.layout.snap?.path ?? parts.layout.path
-      return parts.unusedDatabases.map(\.path)
-        + (parts.snap?.files ?? []).filter { $0.kind == .defragmentation }.map {
-          "\(folder)/\($0.name)"
-        }
+      let lacksWrites = member.findings.contains { $0.problem == .receivedDatabaseUnused }
+      let copies = (parts.snap?.files ?? []).filter {
+        $0.kind == .defragmentation || $0.kind == .reception && lacksWrites
+      }
+      return parts.unusedDatabases.map(\.path) + copies.map { "\(folder)/\($0.name)" }
     }
     return try Set(paths).subtracting(others.map(\.path)).sorted().compactMap { path in
       do {
@@ -216,7 +218,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     let checks = RepairInput.Checks { changes in
       if let last, last.changes == changes { return last.report }
       // Two replays at the same time would need too much memory.
-      try replay?.giveUpRun()
+      try replay?.keepOnlyRebuild()
       let view = ChangedView(base: fileSystem, changes: changes)
       let result = try view.verify(path, walDirectory: walDirectory, from: backup, runner, progress)
         .report

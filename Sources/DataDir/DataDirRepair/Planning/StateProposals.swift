@@ -30,7 +30,7 @@ struct KeptState: Sendable {
   /// Their revision.
   let revision: Int64
   /// The row of each key, in order.
-  let rows: [HashedRow]
+  let rows: RowList
   /// The other buckets.
   let buckets: Buckets
   /// Reads the keys with their values.
@@ -77,18 +77,25 @@ struct StateProposals {
   }
 
   /// Reads only the values whose rows the database that the keys began with does not have.
-  private func hashedRows(of keys: ExportedKeys, in related: RelatedSources) throws -> [HashedRow] {
+  private func hashedRows(of keys: ExportedKeys, in related: RelatedSources) throws -> RowList {
     let sources = [related.own] + related.relatives.map(\.source)
     let base = try sources.first {
       $0.layout.database?.path == keys.databasePath && keys.databasePath != nil
     }
     .flatMap { try $0.isSound() ? $0.rows() : nil }
-    return try keys.keys.sorted { $0.modified < $1.modified }.map { key in
-      if let row = base?.copies(at: key.modified).first(where: \.isReached) { return row }
+    var list = RowList(sharing: [base?.rows ?? []])
+    let all = keys.keys
+    for key in all.indices.sorted(by: { all[$0].modified < all[$1].modified }).lazy.map({ all[$0] })
+    {
+      if let row = base?.copies(at: key.modified).first(where: \.isReached) {
+        list.append(row)
+        continue
+      }
       let value = try keys.pair(of: key).encoded(as: .gogo)
       let view = try KeyValueView(decoding: value.rawSpan)
-      return HashedRow(RevisionKey(revision: key.modified), view, in: value.rawSpan)
+      list.append(HashedRow(RevisionKey(revision: key.modified), view, in: value.rawSpan))
     }
+    return list
   }
 
   /// Keeps rows that were chosen for one moment.
@@ -103,7 +110,7 @@ struct StateProposals {
       state: state,
       origin: origin,
       revision: rows.compacted,
-      rows: try rows.hashedRows().filter { $0.content.key != WrittenContent.emptyKey },
+      rows: try rows.hashedRows().keeping { $0.content.key != WrittenContent.emptyKey },
       buckets: buckets
     ) { try rows.keys(buckets: buckets) }
   }

@@ -34,47 +34,28 @@ package struct ChangedKeys {
 
   /// Returns the keys that the old database has lost or has wrong, and the result has, in order.
   ///
-  /// - Throws: `FileError` or `ReplayError`.
-  /// - Complexity: O(*n* log *n*) in the rows; memory grows with them
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n* log *n*) in the rows
   package func mended() throws -> [[UInt8]] {
-    guard case .repair(_, let promise) = plan.verdict, let own = plan.own,
-      var last = plan.report.parts?.backend?.revision, !plan.keepsOwnRows
+    guard case .repair(_, let promise) = plan.verdict, let lookup = plan.lookup,
+      let proof = plan.proof, var last = plan.report.parts?.backend?.revision, !plan.keepsOwnRows
     else { return [] }
-    let old = try own.rows()
-    let reached = old.rows.lazy.filter(\.isReached)
+    let (own, old) = (lookup.own, try lookup.own.rows())
     // If the last leaf is lost, the database does not show where its rows ended.
-    if !reached.isEmpty, !old.shown.contains(where: { $0.upperBound == HashedRows.end }) {
+    if old.rows.contains(where: \.isReached), old.shown.last?.upperBound != HashedRows.end {
       last = .max
     }
-    if let renewed = try renewed() {
-      return Self.sorted(renewed.filter { $0.revision <= last }.map(\.key))
-    }
-    let sound = Dictionary(reached.map { ($0.revision, $0.sum.crc) }) { $1 }
-    var keys: Set<[UInt8]> = []
     // Ignore rows of an older database that the member has since overwritten and compacted.
     let compacted = promise.consistentIndex < own.consistentIndex ?? 0 ? own.compactRevision : 0
-    try forEachRow { at, view, value in
-      let isReplaced =
-        at.revision.main <= compacted && sound[at.revision] == nil && old.shown.holds(at.revision)
-      // Only the newest row of a key is what clients read.
-      if at.isTombstone || isReplaced
-        || sound[at.revision] == HashedRow(at, view, in: value).sum.crc
-      {
-        keys.remove(value.array(view.key))
-      } else if at.revision.main <= last {
-        keys.insert(value.array(view.key))
+    let mended = proof.servedRows(upTo: last).lazy.filter { row in
+      let stored = old.rows[old.rows.partitioningIndex { $0.revision >= row.revision }...]
+        .prefix { $0.revision == row.revision }
+      guard stored.contains(where: \.isReached) else {
+        return row.sum.main > compacted || !old.shown.holds(row.revision)
       }
+      return !stored.contains { $0.isReached && $0.sum.isEqual(to: row.sum) }
     }
-    return Self.sorted(keys)
-  }
-
-  /// Returns the keys whose newest row the old database lacks, if that is known without reading it.
-  private func renewed() throws -> [(key: [UInt8], revision: Int64)]? {
-    switch plan.database {
-    case .rebuilt(let rebuild): rebuild.renewedKeys
-    case .joined(let joined): try joined.renewedKeys()
-    case .file, .keys: nil
-    }
+    return Self.sorted(try lookup.keys(Set(mended.map(\.content.key))).values)
   }
 
   private func forEachRow(_ body: (RevisionKey, KeyValueView, RawSpan) -> Void) throws {

@@ -68,7 +68,10 @@ struct ClaimMaker {
 
   /// Begins with the tree of a source, or without one with the empty state.
   private func setBase(to source: SourceReader?, into claim: inout Claim) throws {
-    guard let source else { return }
+    guard let source else {
+      // Most rows of the replay are those that the member has, and need no memory of their own.
+      return claim.start.rows = RowList(sharing: [try own.rows().rows])
+    }
     let path = source.layout.database?.path ?? ""
     claim.begin(with: source, try pool.facts(of: source), findings: findings[path] ?? [])
   }

@@ -266,9 +266,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     (result.state, result.newLog, result.compaction) = (
       plan.state, plan.log?.state, files.compactRevision
     )
-    let sums = written.parts?.rowSums ?? []
-    result.rows =
-      sums.count == written.parts?.backend?.rowCount ? sums : try files.rows().rows.map(\.sum)
+    result.rows = try rowSums(of: written)
     for bucket in EtcdBucket.allCases where bucket != .key {
       result.buckets[bucket] = try files.pairs(of: bucket).pairs
     }
@@ -276,6 +274,15 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     guard let objection = proof.objections(toWritten: result).first else { return }
     let loss = DataLoss(objection.kind, objection.subject)
     throw RepairError.unverified(path: written.path, reason: "it loses \(loss.clause)")
+  }
+
+  /// Returns the checksums of the written rows, and reads them unless the check has kept them.
+  private func rowSums(of written: TargetReport) throws(FileError) -> [RowSum] {
+    guard let parts = written.parts, let part = parts.layout.database else { return [] }
+    if parts.rowSums.count == parts.backend?.rowCount { return parts.rowSums }
+    guard try fileSystem.exists(part.path) else { return [] }
+    var reader = RowReader(try DatabaseFile(try fileSystem.open(part.path), name: part.name))
+    return try reader.sums(runner, progress: progress)
   }
 
   /// Throws unless the result is what the plan promised.

@@ -15,7 +15,7 @@ struct KeyChanges: Sendable {
   }
 
   /// The number of each key, by its hash.
-  private var numbers: [UInt64: Int32] = [:]
+  private var numbers = Numbering()
   private var rowsOfKeys = Groups<Int>()
   private var writesOfKeys = Groups<(position: Int, step: Int)>()
   private var slotsOfKeys: [UInt64: Int] = [:]
@@ -38,11 +38,11 @@ struct KeyChanges: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and writes
   init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in related: RelatedSources) throws {
-    updatedKeys = log.updatedKeys
+    (updatedKeys, numbers) = (log.updatedKeys, Numbering(capacity: rows.count + rows.count / 16))
     var (ofRows, ofWrites, writes) = ([Int32](), [Int32](), [(position: Int, step: Int)]())
     for position in 0..<rows.count {
       let row = rows[position]
-      ofRows.append(numbered(row.content.key))
+      ofRows.append(Int32(numbers.insert(row.content.key)))
       if row.lease != 0 { keysOfLeases[row.lease, default: []].insert(row.content.key) }
     }
     for (number, step) in match.steps.enumerated() {
@@ -55,31 +55,24 @@ struct KeyChanges: Sendable {
         case .revocation:
           for lease in [write.lease, nil] { revocations[lease, default: []].append(number) }
         case .put, .update, .deletion:
-          ofWrites.append(numbered(write.content.key))
+          ofWrites.append(Int32(numbers.insert(write.content.key)))
           writes.append((position, number))
           if write.lease != 0 { keysOfLeases[write.lease, default: []].insert(write.content.key) }
         }
       }
     }
-    rowsOfKeys = Groups(Array(0..<rows.count), in: ofRows, count: numbers.count)
-    writesOfKeys = Groups(writes, in: ofWrites, count: numbers.count)
+    rowsOfKeys = Groups(Array(0..<rows.count), in: ofRows, count: keys.count)
+    writesOfKeys = Groups(writes, in: ofWrites, count: keys.count)
     if !log.ranges.isEmpty { try takeRanges(log, match, related) }
   }
 
-  /// The hashes of all keys, in no order.
-  var keys: some Collection<UInt64> { numbers.keys }
+  /// The hashes of all keys, in the order of their first rows.
+  var keys: [UInt64] { numbers.words }
 
   /// The changes of the key with this hash.
   subscript(hash: UInt64) -> Key {
-    guard let number = numbers[hash] else { return Key() }
+    guard let number = numbers[hash].map(Int32.init) else { return Key() }
     return Key(rows: rowsOfKeys[number], writes: writesOfKeys[number], slot: slotsOfKeys[hash])
-  }
-
-  /// Returns the number of a key; a new key gets the next one.
-  private mutating func numbered(_ hash: UInt64) -> Int32 {
-    if let known = numbers[hash] { return known }
-    numbers[hash] = Int32(numbers.count)
-    return Int32(numbers.count - 1)
   }
 
   private mutating func takeRanges(_ log: KnownLog, _ match: EntryMatch, _ related: RelatedSources)

@@ -79,7 +79,10 @@ extension KnownHistory {
       state.versions.append(version)
     }
     let hasOthers = state.versions.count > 1
-    state.versions = state.versions.flatMap { outcomes(of: $0, key, at: moment, hasOthers) }
+    state.versions =
+      state.versions.count == 1
+      ? outcomes(of: state.versions[0], key, at: moment, hasOthers)
+      : state.versions.flatMap { outcomes(of: $0, key, at: moment, hasOthers) }
     if let part = unknown.lastOpenPart(before: moment), part.step > sureStep ?? -1 {
       let alive = base.map { rows.copies[$0].lastAlive } ?? 0
       state.isOpen = part.revisions.upperBound > max(floor, alive)
@@ -191,7 +194,7 @@ extension KnownHistory {
       deletion = deletion ?? KeyVersion(origin: .hiddenDeletion, revisions: hidden...hidden)
     }
     guard removedBy <= moment.revisions.lowerBound else {
-      return [deletion, version].compactMap { $0 }
+      return deletion.map { [$0, version] } ?? [version]
     }
     // A compaction has removed the row, so another version has followed it.
     var gone =

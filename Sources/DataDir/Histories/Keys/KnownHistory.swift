@@ -216,8 +216,11 @@ extension KnownHistory {
     max(rows.count > 0 ? rows[rows.count - 1].sum.main : 1, match.lower[match.steps.count])
   }
 
-  /// The hashes of all keys, in no order.
-  package var keys: some Collection<UInt64> { changes.keys }
+  /// The hashes of all keys, in the order of their first rows.
+  package var keys: [UInt64] { changes.keys }
+
+  /// Returns the positions of the rows of a key, in order.
+  package func rowPositions(of key: UInt64) -> ArraySlice<Int> { changes[key].rows }
 
   /// Returns the newest revision at which the sources prove the state of every key; nil for none.
   ///

@@ -13,7 +13,7 @@ struct KnownLog: Sendable {
   /// Indexes of the entries that grant each lease, in order.
   private(set) var grants: [Int64: [UInt64]] = [:]
   /// The contents of all puts.
-  private var puts: Set<WrittenContent> = []
+  private var puts = ContentTable([], onlyPuts: true)
   /// Keys with puts that keep the old value or lease, so that no entry shows their rows.
   private(set) var updatedKeys: Set<UInt64> = []
   /// Whether a restore began the log.
@@ -61,11 +61,8 @@ struct KnownLog: Sendable {
     committed = first..<max(first, end)
     let admitted = mayRefuse ? try logs.first.map(Self.admitted) ?? [] : [committed]
     unrefused = admitted.compactMap { (0 ... .max).clipped(to: $0.clamped(to: committed)) }
-    puts.reserveCapacity(writes.count)
-    for write in writes {
-      if write.kind == .update { updatedKeys.insert(write.content.key) }
-      if write.kind == .put { puts.insert(write.content) }
-    }
+    puts = ContentTable(writes[...], onlyPuts: true)
+    updatedKeys = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
   }
 
   /// Returns the entries that cannot have been refused, in a history that has an alarm or auth.

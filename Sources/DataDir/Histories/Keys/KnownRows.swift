@@ -54,7 +54,7 @@ package struct KnownRows: Sendable {
     let found = try sources.map { try $0.reader.rows() }
     all = found.map(\.rows)
     var list: [Copy] = []
-    list.reserveCapacity(all.reduce(0) { $0 + $1.count })
+    list.reserveLargeCapacity(all.reduce(0) { $0 + $1.count })
     for (number, source) in sources.enumerated() {
       let last = min(source.lastRevision, Self.revisionBound)
       let end = min(last, try source.reader.revision())
@@ -72,13 +72,15 @@ package struct KnownRows: Sendable {
       }
     }
     if sources.count > 1 { list = list.ordered { row($0).revision < row($1).revision } }
-    var rest = list[...]
-    copies.reserveCapacity(list.count)
-    while let first = rest.first {
-      let rivals = rest.prefix { row($0).revision == row(first).revision }
-      copies.append(rivals.count == 1 ? first : best(of: rivals))
-      rest = rest.dropFirst(rivals.count)
+    var (next, kept) = (0, 0)
+    while next < list.count {
+      let revision = row(list[next]).revision
+      let end = list[next...].firstIndex { row($0).revision != revision } ?? list.count
+      list[kept] = end == next + 1 ? list[next] : best(of: list[next..<end])
+      (next, kept) = (end, kept + 1)
     }
+    list.removeLast(list.count - kept)
+    copies = list
     try takeSpans(found)
   }
 
@@ -130,7 +132,8 @@ package struct KnownRows: Sendable {
     }
     findCompactions(spans)
     var previous = Revision(main: 1, sub: .max)
-    for next in copies.map({ row($0).revision }) + [Revision(main: .max, sub: 1)] {
+    for position in 0...count {
+      let next = position < count ? self[position].revision : Revision(main: .max, sub: 1)
       let last = RowSpan.lastMissing(between: previous, next)
       if last > 1 { missing.append(min(previous.main + 1, last)...last) }
       previous = next
@@ -144,7 +147,7 @@ package struct KnownRows: Sendable {
     var points = [HashedRows.start]
     for end in ends.sorted() + [HashedRows.end] where end != points.last { points.append(end) }
     var lowest = [Int64](repeating: .max, count: points.count - 1)
-    for span in Set(spans) {
+    for span in spans {
       let first = points.partitioningIndex { $0 >= span.range.lowerBound }
       for place in first..<points.partitioningIndex(where: { $0 >= span.range.upperBound }) {
         lowest[place] = min(lowest[place], span.compacted)
@@ -193,9 +196,12 @@ package struct KnownRows: Sendable {
     return alive < compaction && place < missing.count && missing[place].lowerBound <= compaction
   }
 
-  /// Whether the tree of the member's own database has a row.
-  package func isOfOwnTree(_ position: Int) -> Bool {
-    copies[position].source == 0 && self[position].isReached
+  /// Returns a list without rows that shares the memory of the sources.
+  package func emptyList() -> RowList { RowList(sharing: all) }
+
+  /// Appends a row to such a list.
+  package func append(_ position: Int, to list: inout RowList) {
+    list.append(at: Int(copies[position].position), ofArray: Int(copies[position].source))
   }
 
   /// Returns the source that a row is read from.

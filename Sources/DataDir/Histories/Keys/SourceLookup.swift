@@ -5,18 +5,23 @@ package import EtcdMessages
 internal import Synchronization
 
 /// Reads the sources again, to find the keys and values of which the facts have only hashes.
-package struct SourceLookup {
-  private let related: RelatedSources
+package struct SourceLookup: Sendable {
+  /// The member.
+  package let own: SourceReader
+  private let sources: [SourceReader]
+  private let logs: [SourceReader]
 
   /// Prepares to read some sources.
-  package init(_ related: RelatedSources) { self.related = related }
+  package init(_ related: RelatedSources) {
+    (own, logs) = (related.own, related.logs)
+    sources = [related.own] + related.relatives.map(\.source)
+  }
 
   /// Reads the sources again, and calls a body with the key of each row and write.
   ///
   /// After the body has returned false, no further file is read.
   package func forEachKey(_ body: (RawSpan) -> Bool) throws {
     var goesOn = true
-    let sources = [related.own] + related.relatives.map(\.source)
     // Of another host, only the pages and segments with further keys are read.
     var seen: Set<UInt64>? = sources.contains(where: \.isFar) ? [] : nil
     func take(_ key: RawSpan) {
@@ -25,7 +30,7 @@ package struct SourceLookup {
     }
     for source in sources where goesOn && !source.isFar {
       try source.forEachRow { _, view, value in take(value.extracting(view.key)) }
-      if goesOn { try source.forEachWrittenKey(take) }
+      if goesOn { try source.forEachWrittenKey(until: { !goesOn }, take) }
     }
     for source in sources where source.isFar {
       for row in try source.rows().rows where goesOn && seen?.contains(row.content.key) == false {
@@ -43,11 +48,30 @@ package struct SourceLookup {
   /// - Throws: `FileError` if a file cannot be read.
   package func keys(_ hashes: Set<UInt64>) throws -> [UInt64: [UInt8]] {
     var names: [UInt64: [UInt8]] = [:]
-    guard !hashes.isEmpty else { return names }
-    try forEachKey { key in
+    var isDone: Bool { names.count == hashes.count }
+    func isMissing(_ hash: UInt64) -> Bool { hashes.contains(hash) && names[hash] == nil }
+    func take(_ key: RawSpan) {
       let hash = WrittenContent(key: key).key
-      if hashes.contains(hash), names[hash] == nil, key.byteCount > 0 { names[hash] = key.array() }
-      return names.count < hashes.count
+      if isMissing(hash), key.byteCount > 0 { names[hash] = key.array() }
+    }
+    // The facts tell which pages and segments have a key.
+    for source in sources where !isDone && !source.isFar {
+      for row in try source.rows().rows where isMissing(row.content.key) {
+        for value in try source.values(beside: row).values {
+          if let view = KeyValueView(ifValid: value.rawSpan) {
+            take(value.rawSpan.extracting(view.key))
+          }
+        }
+      }
+      guard !isDone,
+        let first = try source.log().writes.first(where: { isMissing($0.content.key) })
+      else { continue }
+      try source.forEachWrittenKey(from: first.index, until: { isDone }, take)
+    }
+    guard !isDone else { return names }
+    try forEachKey { key in
+      take(key)
+      return !isDone
     }
     return names
   }
@@ -57,12 +81,14 @@ package struct SourceLookup {
   /// - Throws: `FileError` if a log cannot be read.
   package func puts(_ contents: Set<WrittenContent>) throws -> [WrittenContent: KeyValue] {
     var found: [WrittenContent: KeyValue] = [:]
-    for source in related.logs where found.count < contents.count {
+    for source in logs where found.count < contents.count {
       let first = try source.log().writes.first {
         contents.contains($0.content) && found[$0.content] == nil
       }
       guard let first else { continue }
-      try source.forEachWrite(from: first.index) { write, data in
+      try source.forEachWrite(from: first.index, until: { found.count == contents.count }) {
+        write,
+        data in
         guard case .put(let key, let value, let lease) = write else { return }
         let content = WrittenContent(
           key: data.extracting(key),

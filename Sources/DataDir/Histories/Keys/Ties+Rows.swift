@@ -19,14 +19,12 @@ extension Ties {
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ rows: some Sequence<HashedRow>, _ writes: [HashedWrite], number: (UInt64) -> Int64) {
     let (unseen, ambiguous) = (0 as Int64, -1 as Int64)
-    var positions = [WrittenContent: Int](minimumCapacity: writes.count)
+    var positions = ContentTable(capacity: writes.count, content: { writes[$0].content })
     var revisions = [Int64](repeating: unseen, count: writes.count)
     // A put that keeps the value or the lease can write any row of its key.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     for (position, write) in writes.enumerated() where write.kind == .put {
-      if positions.updateValue(position, forKey: write.content) != nil {
-        revisions[position] = ambiguous
-      }
+      if positions.insert(position) != nil { revisions[position] = ambiguous }
     }
     for row in rows where !row.isTombstone && !updated.contains(row.content.key) {
       guard let position = positions[row.content], revisions[position] != row.sum.main else {
@@ -35,11 +33,13 @@ extension Ties {
       revisions[position] = revisions[position] == unseen ? row.sum.main : ambiguous
     }
     func chain(without keys: Set<UInt64>) -> [Tie] {
-      let tied = writes.indices.filter {
-        revisions[$0] > max(writes[$0].expectedRevision ?? 0, 1)
-          && !keys.contains(writes[$0].content.key)
+      var ties: [Tie] = []
+      ties.reserveLargeCapacity(writes.count)
+      for (write, revision) in zip(writes, revisions)
+      where revision > max(write.expectedRevision ?? 0, 1) && !keys.contains(write.content.key) {
+        ties.append((revision, number(write.index)))
       }
-      return Self.longestChain(tied.map { (revisions[$0], number(writes[$0].index)) })
+      return Self.longestChain(ties)
     }
     var found = chain(without: [])
     if found.count < Self.chainCountMin {
@@ -52,17 +52,23 @@ extension Ties {
   /// Returns the most ties that fit each other, the latest first.
   ///
   /// From one tie to the next, the number of entries without a revision can only grow.
-  private static func longestChain(_ candidates: [Tie]) -> [Tie] {
+  private static func longestChain(_ candidates: consuming [Tie]) -> [Tie] {
+    var ties = candidates
     // In this order, no chain has two entries for one revision.
-    let ties = candidates.sorted { ($0.revision, $1.entry) < ($1.revision, $0.entry) }
-    let idleCounts = ties.map { $0.entry - $0.revision }
-    var (ends, previous) = ([Int](), [Int?]())
-    for (position, count) in idleCounts.enumerated() {
-      let length = ends.partitioningIndex { idleCounts[$0] > count }
+    ties.sort { ($0.revision, $1.entry) < ($1.revision, $0.entry) }
+    func idleCount(_ position: Int32) -> Int64 {
+      ties[Int(position)].entry - ties[Int(position)].revision
+    }
+    var (ends, previous) = ([Int32](), [Int32?]())
+    for position in 0..<Int32(ties.count) {
+      let count = idleCount(position)
+      // Fast path: most ties extend the longest chain, and need no binary search.
+      let isLast = ends.last.map(idleCount) ?? count <= count
+      let length = isLast ? ends.count : ends.partitioningIndex { idleCount($0) > count }
       previous.append(length > 0 ? ends[length - 1] : nil)
       if length == ends.count { ends.append(position) } else { ends[length] = position }
     }
-    return ends.last.map { sequence(first: $0) { previous[$0] }.map { ties[$0] } } ?? []
+    return ends.last.map { sequence(first: $0) { previous[Int($0)] }.map { ties[Int($0)] } } ?? []
   }
 
   /// Returns the revision of the first row that some writes can have made; nil if there is none.

@@ -112,8 +112,9 @@ struct BaseClause {
   /// If the member's WAL goes back to the first entry or to a restore, the keys that it has not put.
   private var unwrittenKeys: Set<UInt64> {
     guard let log = pool.own.log, log.runs.holds((log.restoreIndex ?? 0) + 1) else { return [] }
-    let puts = pool.puts.union(log.writes.map(\.content))
-    return Set(pool.served.all.filter { !puts.contains($0.content) }.map(\.content.key))
+    let written = ContentTable(log.writes[...])
+    let contents = pool.served.all.lazy.map(\.content)
+    return Set(contents.filter { !pool.puts.contains($0) && !written.contains($0) }.map(\.key))
   }
 
   /// If `verify` has shown that a database is not what its WAL makes, any row may be foreign that no
@@ -145,8 +146,10 @@ struct BaseClause {
         && (copy.path == base.path
           || min(copy.compaction.finished, base.compaction.finished) == last)
     }.map(\.database).filter { !$0.spans.isEmpty }
-    let rows = trees.flatMap { $0.rows.prefix { $0.sum.main <= last }.filter(\.isReached) }
-      .sorted { ($0.revision, $0.isIntact ? 1 : 0) < ($1.revision, $1.isIntact ? 1 : 0) }
+    let rows = RowList(
+      joining: trees.map { $0.rows.keeping { $0.sum.main <= last && $0.isReached } }
+    )
+    .inOrder { ($0.revision, $0.isIntact ? 1 : 0) < ($1.revision, $1.isIntact ? 1 : 0) }
     let known = LiveKeys(rows)
     let doubtful = known.differences(from: claimed).filter { key in
       guard let old = known[key], let new = claimed[key], !old.isIntact else {
@@ -235,16 +238,14 @@ struct BaseClause {
   /// Each put counts on from the row of its key before it, unless etcd has run without that row.
   private func brokenChains() -> [Objection] {
     let rows = start.rows
-    var (before, keys) = (HashedRow?.none, Set<UInt64>())
-    // A stable sort by key needs much less memory than a dictionary of all keys.
-    for position in rows.indices.sorted(by: { rows[$0].content.key < rows[$1].content.key }) {
-      let row = rows[position]
-      let last = before.flatMap { $0.isPut && $0.content.key == row.content.key ? $0.numbers : nil }
+    var newest = ContentTable(capacity: rows.count, key: { rows[$0].content.key })
+    var keys = Set<UInt64>()
+    for (position, row) in rows.enumerated() {
+      let last = newest.insert(position).flatMap { rows[$0].isPut ? rows[$0].numbers : nil }
       let next = (last ?? VersionNumbers()).afterPut(at: row.sum.main)
       if row.isPut, row.sum.main > start.compaction, row.numbers != next {
         keys.insert(row.content.key)
       }
-      before = row
     }
     return keys.isEmpty ? [] : [Objection(.doubtful, .keptRows(.contradicted), keys: keys)]
   }
@@ -376,7 +377,7 @@ struct BaseClause {
 extension DatabaseFacts {
   /// Whether it has a row, and nothing speaks against the bytes of that copy.
   fileprivate func hasIntact(_ row: HashedRow) -> Bool {
-    rows[rows.partitioningIndex { $0.revision >= row.revision }...]
+    rows[rows.firstIndex(from: row.revision)...]
       .prefix { $0.revision == row.revision }.contains { $0.isIntact && $0.isSame(as: row) }
   }
 }

@@ -95,7 +95,7 @@ struct DissentClause {
   private func hasRow(beyond log: LogFacts) -> Bool {
     guard log.isFounding, log.runs.count == 1, !log.writes.contains(where: { $0.kind == .update })
     else { return false }
-    let written = Set(log.writes.map(\.content))
+    let written = ContentTable(log.writes[...])
     return start.rows.contains { $0.isPut && !written.contains($0.content) }
   }
 
@@ -103,7 +103,7 @@ struct DissentClause {
   private func logSetAside() -> [Objection] {
     guard pool.claim.setsLogAside, let log = pool.own.log else { return [] }
     // A write that the base has overwritten is in doubt, and not lost.
-    let (keys, stored) = (pool.served.lacking(log.writes), Set(start.rows.map(\.content)))
+    let (keys, stored) = (pool.served.lacking(log.writes), ContentTable(start.rows))
     let last = Dictionary(log.writes.map { ($0.content.key, $0.content) }) { $1 }
     let lost = keys.filter { last[$0].map(stored.contains) != true }
     var doubts = otherHistory(than: log)
@@ -113,8 +113,8 @@ struct DissentClause {
 
   /// Returns the doubts about a base that may be of another history than a WAL.
   private func otherHistory(than log: LogFacts) -> [Objection] {
-    let written = Set(log.writes.map(\.content))
-    let keys = Set(pool.served.all.filter { !written.contains($0.content) }.map(\.content.key))
+    let written = ContentTable(log.writes[...])
+    let keys = Set(pool.served.all.lazy.filter { !written.contains($0.content) }.map(\.content.key))
     let path = pool.claim.base.source?.database?.path ?? pool.own.path
     return (keys.isEmpty ? [] : [Objection(.doubtful, .unprovenSource(path), keys: keys)])
       + [Objection(.mayBeLost, .unreadableRows([2 ... .max]))]
@@ -208,8 +208,8 @@ struct DissentClause {
 
   private func database(_ database: DatabaseFacts, of source: SourceFacts) -> [Objection] {
     var rows = isBase(database) ? [] : database.rows
-    if !database.laterRows.isEmpty { rows += database.laterRows }
-    lazy var logged = Set(source.log?.writes.lazy.filter { $0.kind == .put }.map(\.content) ?? [])
+    for row in database.laterRows { rows.append(row) }
+    lazy var logged = ContentTable(source.log?.writes[...] ?? [], onlyPuts: true)
     let compacted = LiveKeys(rows.isEmpty ? [] : history.rows, at: start.compaction)
     let peers = pool.sources.filter { pool.sharesEntry($0.log) && pool.conflict(of: $0) == nil }
       .compactMap(\.database).filter { $0.contradiction == nil && $0.path != database.path }.map(
@@ -273,7 +273,7 @@ struct DissentClause {
   /// Whether the compaction of the base can have removed a row; it never keeps an older one instead.
   ///
   /// A member with the same log may not have compacted yet, and show another row in its place.
-  private func isSuperseded(_ row: HashedRow, in compacted: LiveKeys, _ peers: [[HashedRow]])
+  private func isSuperseded(_ row: HashedRow, in compacted: LiveKeys, _ peers: [RowList])
     -> Bool
   {
     row.sum.main <= start.compaction
@@ -287,7 +287,7 @@ struct DissentClause {
   }
 
   /// Whether an entry has the right bytes of a row, and none has these.
-  private func isDamagedCopy(_ row: HashedRow, unless logged: Set<WrittenContent>) -> Bool {
+  private func isDamagedCopy(_ row: HashedRow, unless logged: ContentTable) -> Bool {
     history.rows.at(row.sum.main).contains { ours in
       if replacement?.isDamaged(row, beside: ours, logged: logged) == true { return true }
       let isMade = history.entry(making: ours.sum.main) != nil

@@ -80,7 +80,7 @@ struct EndClause {
     guard pool.claim.result.isAlone || source.path == pool.own.path, let database = source.database,
       database.lastRevision > pool.revision
     else { return [] }
-    let rows = database.rows.after(pool.revision) + database.laterRows.after(pool.revision)
+    let rows = Array(database.rows.after(pool.revision)) + database.laterRows.after(pool.revision)
     var keys = pool.served.changed(by: rows.map(\.content))
     // A compaction leaves no row of a deleted key.
     if database.isWhole, database.revision > pool.revision, database.index != nil {

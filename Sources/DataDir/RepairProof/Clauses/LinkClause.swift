@@ -44,7 +44,7 @@ struct LinkClause {
     upTo index: UInt64,
     _ database: DatabaseFacts
   ) -> Bool {
-    let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
+    let puts = ContentTable(writes, onlyPuts: true)
     return writes[0...index].contains { $0.kind == .put } && database.rows.contains(where: \.isPut)
       && !database.rows.contains { puts.contains($0.content) }
   }
@@ -126,7 +126,7 @@ struct LinkClause {
     guard let own = pool.own.database, own.contradiction == nil,
       pool.claim.base.source?.path != pool.own.path
     else { return false }
-    let shared = own.rows.filter { $0.isReached && $0.isPut && pool.history.rows.has($0) }
+    let shared = own.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
     let isLevel =
       own.showsEnd && own.index.flatMap { pool.history.moments[$0]?.revision } == own.revision
     return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)

@@ -8,7 +8,7 @@ internal import SchemaFormat
 ///
 /// It keeps what it expects, so it checks first the plan and then the written files.
 struct ResultClause: Sendable {
-  private let rows: [HashedRow]
+  private let rows: RowList
   /// The state that the database must have; nil if the run does not lead there.
   private let moment: History.Moment?
   private let revision: Int64
@@ -53,9 +53,7 @@ struct ResultClause: Sendable {
 
   /// The result has only rows of the history, all after its compaction, and the same keys.
   private func keys(of result: RepairResult) -> [Objection] {
-    var (kept, rest) = (
-      Set<Revision>(), result.rows.lazy.filter { $0.byteCount > Self.bumpByteCount }[...]
-    )
+    var rest = result.rows.lazy.filter { $0.byteCount > Self.bumpByteCount }[...]
     let compaction = result.state == .latest ? result.compaction : .max
     var (isEqual, lacksRows) = (true, false)
     for row in rows.prefix(while: { $0.sum.main <= revision })
@@ -63,15 +61,12 @@ struct ResultClause: Sendable {
       if let sum = rest.first, sum.isOfRow(row.sum) {
         rest = rest.dropFirst()
         isEqual = isEqual && sum.isEqual(to: row.sum)
-        if row.sum.main <= compaction, sum.isEqual(to: row.sum) { kept.insert(row.revision) }
       } else {
         (isEqual, lacksRows) = (isEqual && row.sum.main <= compaction, true)
       }
     }
     guard !isEqual || !rest.isEmpty || lacksRows else { return [] }
-    let written = LiveKeys(rows, at: revision) { row in
-      row.sum.main <= compaction ? kept.contains(row.revision) : Self.has(result.rows, row.sum)
-    }
+    let written = LiveKeys(rows, at: revision) { Self.has(result.rows, $0.sum) }
     let keys = LiveKeys(rows, at: revision).differences(from: written)
     return isEqual && rest.isEmpty && keys.isEmpty
       ? [] : [Objection(.changed, .keptRows(.contradicted), keys: keys)]

@@ -35,7 +35,7 @@ struct RunningQuorumClause {
   ///
   /// No entry of the member has written it. And an entry has the row of the base, or both have the
   /// same put at a later revision, so that they had not forked by then.
-  func isDamaged(_ row: HashedRow, beside theirs: HashedRow, logged: Set<WrittenContent>) -> Bool {
+  func isDamaged(_ row: HashedRow, beside theirs: HashedRow, logged: ContentTable) -> Bool {
     row.revision == theirs.revision && row.resembles(theirs)
       && (row.content == theirs.content || !logged.contains(row.content))
       && (row.sum.main < shared || row.content != theirs.content && logged.contains(theirs.content))
@@ -64,7 +64,7 @@ struct RunningQuorumClause {
   /// Whether the base has a put of the member, or has created a key at the same revision.
   private var sharesKey: Bool {
     guard shared == 0 else { return true }
-    let logged = Set(own.log?.writes.lazy.filter { $0.kind == .put }.map(\.content) ?? [])
+    let logged = ContentTable(own.log?.writes[...] ?? [], onlyPuts: true)
     return start.rows.contains { logged.contains($0.content) }
       || LiveKeys(own.database?.rows ?? [], where: \.isReached).all.contains {
         pool.served[$0.content.key]?.numbers.createRevision == $0.numbers.createRevision
@@ -86,9 +86,11 @@ struct RunningQuorumClause {
     else { return [] }
     var earlier = EarlierPuts(log, upTo: last, start.rows, compaction: start.compaction)
     earlier.mayRefuse = earlier.mayRefuse || Settings(start.buckets).mayRefuse
-    let stored = Dictionary(start.rows.lazy.map { ($0.content, $0.sum.main) }) { $1 }
+    let stored = ContentTable(start.rows)
     let kept = puts.last { stored[$0.content] != nil }
-    let isHidden = max(kept.flatMap { stored[$0.content] } ?? 0, 1) < start.compaction
+    let isHidden =
+      max(kept.flatMap { stored[$0.content] }.map { start.rows[$0].sum.main } ?? 0, 1)
+      < start.compaction
     let hidden = isHidden ? puts.after(max(kept?.index ?? 0, applied ?? 0)).first?.index : nil
     let missing = isHidden && kept == nil ? nil : earlier.firstMissingIndex
     guard let first = missing ?? (continuesLog ? nil : hidden) else { return [] }

@@ -40,7 +40,7 @@ package struct Claim {
     /// The revision of its last compaction; 0 for none.
     package var compaction: Int64 = 0
     /// Its rows, in order.
-    package var rows: [HashedRow] = []
+    package var rows: RowList = []
     /// Its other buckets.
     package var buckets: Buckets = [:]
     /// Reads its rows.

@@ -53,11 +53,11 @@ package struct DatabaseFacts: Sendable {
   /// Path of the file.
   package let path: String
   /// Its rows in revision order; if it is damaged, also those on free pages.
-  package var rows: [HashedRow] = []
+  package var rows: RowList = []
   /// If it is not damaged, the rows on free pages that are later than its tree.
-  package var laterRows: [HashedRow] = []
+  package var laterRows: RowList = []
   /// The rows that a digest shows to have changed since it was written.
-  package var changedRows: [HashedRow] = []
+  package var changedRows: RowList = []
   /// Whether every reachable page and row passes.
   package var isWhole = false
   /// Whether every reachable page is well-formed, so that etcd may have served from it.

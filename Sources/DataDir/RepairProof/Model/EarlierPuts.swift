@@ -8,7 +8,7 @@ internal import SchemaFormat
 /// No entry ties the two, so the database must have a row of that WAL, and each put that cannot have
 /// failed. Only a compaction explains a missing one.
 struct EarlierPuts {
-  private let rows: [HashedRow]
+  private let rows: RowList
   private let compaction: Int64
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
@@ -19,7 +19,7 @@ struct EarlierPuts {
   private let mayHideRow: Bool
 
   /// Takes the puts of a WAL up to an index.
-  init(_ log: LogFacts, upTo index: UInt64, _ rows: [HashedRow], compaction: Int64) {
+  init(_ log: LogFacts, upTo index: UInt64, _ rows: RowList, compaction: Int64) {
     (self.rows, self.compaction) = (rows, compaction)
     puts = log.writes[0...index].filter { $0.kind == .put }
     isFromStart = log.isFounding
@@ -34,9 +34,9 @@ struct EarlierPuts {
 
   /// Returns the puts after the last one that has a row; all of them if none has.
   private func afterLastRow() -> [HashedWrite] {
-    let stored = Dictionary(rows.lazy.filter(\.isPut).map { ($0.content, $0.sum.main) }) { $1 }
+    let stored = ContentTable(rows, where: \.isPut)
     guard let kept = puts.last(where: { stored[$0.content] != nil }) else { return puts }
-    guard let revision = stored[kept.content], revision >= compaction,
+    guard let revision = stored[kept.content].map({ rows[$0].sum.main }), revision >= compaction,
       revision == rows.last(where: \.isPut)?.sum.main
     else { return [] }
     let live = LiveKeys(rows)
@@ -49,16 +49,14 @@ struct EarlierPuts {
   private func outOfOrder() -> [HashedWrite] {
     let later = rows[rows.partitioningIndex { $0.sum.main >= compaction }...]
     // For each content its last row that is not passed yet, and for each row the same one before it.
-    var (last, before) = ([WrittenContent: Int](minimumCapacity: later.count), [Int?]())
-    for position in later.indices {
-      before.append(last.updateValue(position, forKey: later[position].content))
-    }
+    var last = ContentTable(capacity: later.count, content: { [rows] in rows[$0].content })
+    let before = later.indices.map { last.insert($0).map(Int32.init) }
     var (end, found, compactedCount) = (later.endIndex, [HashedWrite](), 0)
     for put in puts.reversed() {
       var position = last[put.content]
       while let passed = position, passed >= end {
-        position = before[passed - later.startIndex]
-        last[put.content] = position
+        position = before[passed - later.startIndex].map(Int.init)
+        if let position { last.insert(position) }
       }
       if position != nil { compactedCount = 0 }
       // No key has revision -1, so only a put without a condition and a lease passes.
@@ -78,11 +76,11 @@ struct EarlierPuts {
   /// Another put of the WAL may have come first; so may one before the WAL, unless that has the row.
   private func withoutSuccessor() -> [HashedWrite] {
     guard puts.contains(where: { $0.expectedRevision != nil }) else { return [] }
-    let versions = Dictionary(grouping: rows, by: \.content.key)
-    let written = Set(puts.map(\.content))
+    let versions = Dictionary(grouping: rows.indices) { rows[$0].content.key }
+    let written = ContentTable(puts[...])
     return puts.filter { put in
       guard let expected = put.expectedRevision, put.succeeds(at: expected) == true,
-        let rows = versions[put.content.key],
+        let rows = versions[put.content.key]?.lazy.map({ self.rows[$0] }),
         case let next = rows.partitioningIndex(where: { $0.sum.main > expected }),
         next > 0, rows[next - 1].sum.main == expected, rows[next - 1].isPut
       else { return false }

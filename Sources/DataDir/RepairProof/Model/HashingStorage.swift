@@ -10,9 +10,11 @@ internal import SchemaFormat
 /// Takes the rows of a replay, and keeps their hashes.
 final class HashingStorage: RowStorage {
   /// The rows of the first state, and those that the entries have made.
-  private(set) var rows: [HashedRow] = []
+  private(set) var rows: RowList
   /// Whether an entry has read a value that was not kept.
   private(set) var lacksValue = false
+  /// The number of rows that the writes can lead to, unless they delete many keys at once.
+  let rowCountMax: Int
   private let start: Claim.Start
   /// The current value and lease of each key; nil if they are not kept.
   private var values: [[UInt8]: (value: [UInt8], lease: Int64)]?
@@ -21,9 +23,8 @@ final class HashingStorage: RowStorage {
 
   init(_ start: Claim.Start, writeCount: Int, keepsValues: Bool) {
     (self.start, values) = (start, keepsValues ? [:] : nil)
-    // An array that grows needs its old memory, too, for a moment.
-    rows.reserveCapacity(start.rows.count + writeCount)
-    rows += start.rows
+    (rows, rowCountMax) = (start.rows, start.rows.count + writeCount)
+    rows.reserveCapacity(adding: writeCount)
   }
 
   /// Throws if the rows of the first state could not be read.

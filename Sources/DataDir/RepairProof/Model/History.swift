@@ -24,7 +24,7 @@ struct History: Sendable {
   }
 
   /// The rows of the first state, and all that the entries make; no later compaction removes any.
-  private(set) var rows: [HashedRow]
+  private(set) var rows: RowList
   /// The first state, the last one, and those that were asked for, by index.
   private(set) var moments: [UInt64: Moment]
   /// The entry that cannot be read or applied; nil for none.
@@ -53,8 +53,8 @@ struct History: Sendable {
     guard last > start.index else { return }
     // Few requests read a value, so the values are kept only in a second attempt.
     let (before, wanted) = (self, indexes.union([last]))
+    let count = run.writes.after(start.index).count
     for keepsValues in [false, true] {
-      let count = run.writes.after(start.index).count
       let storage = HashingStorage(start, writeCount: count, keepsValues: keepsValues)
       self = before
       try apply(run, through: last, to: storage, claim, keeping: wanted)
@@ -139,7 +139,7 @@ extension StateMachine {
     }
     try backend.close()
     try self.init(in: files, path: "db", options, storage: storage, arbiter: claim.arbiter())
-    store.reserveCapacity(keyCount: storage.rows.capacity)
+    store.reserveCapacity(keyCount: storage.rowCountMax)
   }
 
   /// Applies an entry; the members of a base may be those of another cluster, and do not matter.

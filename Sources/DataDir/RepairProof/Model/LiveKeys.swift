@@ -4,31 +4,27 @@ internal import SchemaFormat
 
 /// The row of each key that exists at a revision.
 struct LiveKeys {
-  private let rows: [HashedRow]
-  private var positions: [UInt64: Int] = [:]
+  private let newest: NewestRows
 
   /// Follows the rows of a tree up to a revision.
   init(
-    _ rows: [HashedRow],
+    _ rows: RowList,
     at revision: Int64 = .max,
     where counts: (HashedRow) -> Bool = { _ in true }
   ) {
-    self.rows = rows
-    for (position, row) in rows.enumerated() where row.sum.main <= revision && counts(row) {
-      positions[row.content.key] = row.isPut ? position : nil
-    }
+    newest = NewestRows(liveIn: rows) { $0.sum.main <= revision && counts($0) }
   }
 
   /// The row of a key, by its hash.
-  subscript(key: UInt64) -> HashedRow? { positions[key].map { rows[$0] } }
+  subscript(key: UInt64) -> HashedRow? { newest[key] }
 
-  /// All rows, in no order.
-  var all: some Sequence<HashedRow> { positions.values.lazy.map { rows[$0] } }
+  /// All rows, in order.
+  var all: some Sequence<HashedRow> { newest.all }
 
   /// Returns the keys that have another row in other rows, or exist on one side only.
   func differences(from other: LiveKeys) -> Set<UInt64> {
-    Set(positions.keys.filter { self[$0]?.isSame(as: other[$0]) != true })
-      .union(other.positions.keys.lazy.filter { positions[$0] == nil })
+    Set(all.lazy.filter { !$0.isSame(as: other[$0.content.key]) }.map(\.content.key))
+      .union(other.all.lazy.map(\.content.key).filter { self[$0] == nil })
   }
 
   /// Returns the keys that some puts and deletions would change.
@@ -71,9 +67,6 @@ struct LiveKeys {
 }
 
 extension HashedRow {
-  /// Whether a client has written it; `--bump-revision` writes a row without a key.
-  var isPut: Bool { !isTombstone && content.key != WrittenContent.emptyKey }
-
   /// Whether another row has the same revision and bytes.
   func isSame(as other: HashedRow?) -> Bool {
     other.map { sum.isOfRow($0.sum) && sum.isEqual(to: $0.sum) } ?? false
@@ -89,20 +82,20 @@ extension HashedRow {
   }
 }
 
-extension [HashedRow] {
+extension RowList {
   /// Returns the rows of a main revision; they are ordered by revision.
-  func at(_ main: Int64) -> ArraySlice<HashedRow> {
-    self[partitioningIndex { $0.sum.main >= main }...].prefix { $0.sum.main == main }
+  func at(_ main: Int64) -> SubSequence {
+    self[firstIndex(from: Revision(main: main, sub: .min))...].prefix { $0.sum.main == main }
   }
 
   /// Returns the rows after a main revision.
-  func after(_ main: Int64) -> ArraySlice<HashedRow> {
+  func after(_ main: Int64) -> SubSequence {
     self[partitioningIndex { $0.sum.main > main }...]
   }
 
   /// Whether one of them has the revision and the bytes of a row.
   func has(_ row: HashedRow) -> Bool {
-    self[partitioningIndex { $0.revision >= row.revision }...]
+    self[firstIndex(from: row.revision)...]
       .prefix { $0.revision == row.revision }.contains { $0.isSame(as: row) }
   }
 }

@@ -38,16 +38,19 @@ struct Overlap {
   private let lastRefusable: UInt64
   /// Where an alarm is raised or cleared.
   private let alarms: [(index: UInt64, isRaised: Bool)]
-  private let rows: [HashedRow]
+  private let rows: RowList
   private let revision: Int64
   /// For each row, the position of the row of its key before it.
-  private var earlier: [Int?] = []
-  /// The position of the newest row of each key, and the number of keys of each lease.
-  private var (newest, keyCounts) = ([UInt64: Int](), [Int64: Int]())
+  private var earlier: [Int32?] = []
+  /// The position of the newest row of each key.
+  private var newest: ContentTable
+  /// The number of keys of each lease.
+  private var keyCounts: [Int64: Int] = [:]
 
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ start: Claim.Start, _ run: Run) {
     (rows, revision) = (start.rows, start.revision)
+    newest = ContentTable(capacity: rows.count, key: { [rows] in rows[$0].content.key })
     let switches = run.pieces.flatMap(\.log.changes).filter {
       $0.bucket == .alarm || $0.bucket == .auth
     }
@@ -61,7 +64,7 @@ struct Overlap {
     var writes = run.writes[0...start.index]
     guard run.entry(at: start.index) != nil, !writes.isEmpty else { return }
     for position in rows.indices {
-      earlier.append(newest[rows[position].content.key])
+      earlier.append(newest[rows[position].content.key].map(Int32.init))
       setNewest(position, of: rows[position].content.key)
     }
     while let index = writes.last?.index, case let main = revision - Int64(makers.count),
@@ -75,7 +78,7 @@ struct Overlap {
       }
       let hasNumbers = made.indices.allSatisfy(hasRightNumbers)
       for position in made.indices.reversed() {
-        setNewest(earlier[position], of: rows[position].content.key)
+        setNewest(earlier[position].map(Int.init), of: rows[position].content.key)
       }
       makers.append(Maker(writes: asked, isExact: hasNumbers && isAll(made, of: asked)))
     }
@@ -99,11 +102,11 @@ struct Overlap {
   private mutating func setNewest(_ position: Int?, of key: UInt64) {
     if let old = live(newest[key]), old.lease != 0 { keyCounts[old.lease, default: 0] -= 1 }
     if let new = live(position), new.lease != 0 { keyCounts[new.lease, default: 0] += 1 }
-    newest[key] = position
+    if let position { newest.insert(position) } else { newest.remove(key: key) }
   }
 
   private func isAsked(_ position: Int, by writes: ArraySlice<HashedWrite>) -> Bool {
-    let (row, before) = (rows[position], live(earlier[position]))
+    let (row, before) = (rows[position], live(earlier[position].map(Int.init)))
     return writes.contains { write in
       guard write.succeeds(at: before?.sum.main ?? 0) != false else { return false }
       return switch write.kind {
@@ -116,13 +119,13 @@ struct Overlap {
   }
 
   private func hasRightNumbers(_ position: Int) -> Bool {
-    let (row, before) = (rows[position], live(earlier[position]))
+    let (row, before) = (rows[position], live(earlier[position].map(Int.init)))
     return row.isTombstone
       ? before != nil : row.numbers == (before?.numbers ?? .init()).afterPut(at: row.sum.main)
   }
 
   /// Whether some rows are all that an entry makes, by the keys before it.
-  private func isAll(_ made: ArraySlice<HashedRow>, of writes: ArraySlice<HashedWrite>) -> Bool {
+  private func isAll(_ made: Slice<RowList>, of writes: ArraySlice<HashedWrite>) -> Bool {
     if let write = writes.first, write.kind == .revocation {
       return keyCounts[write.lease] == made.count
     }

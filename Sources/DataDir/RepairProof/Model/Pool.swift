@@ -28,7 +28,7 @@ final class Pool {
   /// The keys that the result serves.
   private(set) lazy var served = LiveKeys(history.rows, at: revision)
   /// What the puts of the run write.
-  private(set) lazy var puts = Set(run.writes.lazy.filter { $0.kind == .put }.map(\.content))
+  private(set) lazy var puts = ContentTable(run.writes, onlyPuts: true)
 
   /// - Throws: `FileError` if a source cannot be read.
   init(_ claim: Claim, _ named: [SourceFacts]) throws {

@@ -177,7 +177,7 @@ extension ReplayContext {
     var originals = replay.run?.suspectRows ?? [:]
     if !wanted.isSubset(of: originals.keys) {
       // Two replays at the same time would need too much memory.
-      try replay.giveUpRun()
+      try replay.keepOnlyRebuild()
       originals = try ReplayRun(self, replay.assumptions).originals(of: wanted, upTo: last)
     }
     return try report.mismatches.map { mismatch in

@@ -234,10 +234,7 @@ extension ReplayContext {
       return StoredRowSums(sums: verified.rowSums, isWhole: backend.isWhole, keyCount: keyCount)
     }
     var reader = RowReader(stored.file)
-    progress.begin("rows", totalByteCount: stored.file.byteCount)
-    let sums = try reader.reduce(into: [], runner, progress: progress) { sums, row, _ in
-      sums.append(RowSum(row.at, crc: row.crc, byteCount: row.byteCount))
-    }
+    let sums = try reader.sums(runner, progress: progress)
     return StoredRowSums(sums: sums, isWhole: reader.isWhole, keyCount: keyCount)
   }
 }

@@ -3,9 +3,11 @@ internal import DataDirCheck
 internal import SchemaFormat
 
 /// Rows of bucket `key` in revision order, with their bytes in one array.
-struct EncodedRows: Sendable {
+package struct EncodedRows: Sendable {
   /// Size from which rows are handed on; small enough to stay in the processor's cache.
-  private static let fullByteCount = 1 << 20
+  ///
+  /// The memory of a larger batch would go back to the kernel, and be paged in anew for the next.
+  private static let fullByteCount = 256 << 10
 
   private var bytes: [UInt8] = []
   /// Place of each row's value in ``bytes``; its key begins where the previous value ends.
@@ -14,10 +16,13 @@ struct EncodedRows: Sendable {
   /// Size of all keys and values in bytes.
   var byteCount: Int { bytes.count }
   /// Whether there are enough rows to hand them on.
-  var isFull: Bool { bytes.count >= Self.fullByteCount }
+  package var isFull: Bool { bytes.count >= Self.fullByteCount }
+
+  /// Creates a batch without rows.
+  package init() {}
 
   /// Adds a row, whose value a closure appends to the bytes.
-  mutating func append(key: RawSpan, value: (inout [UInt8]) -> Void) {
+  package mutating func append(key: RawSpan, value: (inout [UInt8]) -> Void) {
     if bytes.isEmpty { bytes.reserveCapacity(2 * Self.fullByteCount) }
     bytes.append(key)
     let start = bytes.count
@@ -39,21 +44,23 @@ struct EncodedRows: Sendable {
 
 /// The rows that are left at the end of a replay, after all its compactions.
 struct RemainingRows: Sendable {
-  /// Number of these rows.
-  let count: Int
   /// The compact revision; all rows above it are left.
   let compactRevision: Int64
-  /// Revisions of the other rows that are left, in ascending order.
-  var older: ArraySlice<Revision>
-  /// Checksums of all these rows.
+  /// Checksums of these rows, in ascending order.
   let sums: [RowSum]
+  /// Cursor in `sums`: the search for the next row starts here.
+  private var position = 0
+
+  init(_ sums: [RowSum], compactRevision: Int64) {
+    (self.sums, self.compactRevision) = (sums, compactRevision)
+  }
 
   /// Moves to a row, and returns whether it is left; rows must come in ascending order.
   ///
   /// - Complexity: O(1) amortized
   mutating func advance(to revision: Revision) -> Bool {
     guard revision.main <= compactRevision else { return true }
-    while let first = older.first, first < revision { older.removeFirst() }
-    return older.first == revision
+    while position < sums.count, sums[position].at.revision < revision { position += 1 }
+    return position < sums.count && sums[position].at.revision == revision
   }
 }

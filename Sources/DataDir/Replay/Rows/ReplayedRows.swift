@@ -66,8 +66,10 @@ final class ReplayedRows: RowStorage {
   private let base: StoredDatabase?
   /// Values from before the first entry that later puts have kept.
   private var keptValues: [RevisionKey: [UInt8]] = [:]
-  /// The entry that was read last: a transaction often has the values of several keys.
-  private var lastEntry: (place: EntryPlace, payload: EntryPayload?)?
+  /// Cache of the most recently read WAL entry, so that a large transaction is decoded only once.
+  ///
+  /// `values` maps each key to the values of its puts. Both branches of a transaction can put a key.
+  private var lastEntry: (place: EntryPlace, values: [[UInt8]: [[UInt8]]])?
   /// The pair that was read last, in case the next put of its key keeps its value.
   ///
   /// `head` is how the encoded row of that key begins.
@@ -80,7 +82,7 @@ final class ReplayedRows: RowStorage {
   }
 
   /// Reserves memory for some rows; an array that grows needs its old memory, too, for a moment.
-  func reserveCapacity(_ count: Int) { records.reserveCapacity(count) }
+  func reserveCapacity(_ count: Int) { records.reserveLargeCapacity(count) }
 
   func restore(_ body: (RevisionKey, RawSpan) throws(KVError) -> Void) throws(KVError) {
     guard let base else { return }
@@ -186,21 +188,15 @@ final class ReplayedRows: RowStorage {
 extension ReplayedRows {
   /// Returns which rows the compactions up to a revision have left.
   ///
-  /// - Complexity: O(*n*) in the rows up to that revision
+  /// - Complexity: O(*n*)
   func remaining(compactRevision: Int64) -> RemainingRows {
-    let older = records.prefix { $0.sum.main <= compactRevision }.map(\.sum.at.revision)
-    return RemainingRows(
-      count: records.count,
-      compactRevision: compactRevision,
-      older: older[...],
-      sums: records.map(\.sum)
-    )
+    RemainingRows(records.map(\.sum), compactRevision: compactRevision)
   }
 
   /// Selects the rows to copy.
   func select(_ rows: RemainingRows) {
     selection = rows
-    reserveCapacity(rows.count)
+    reserveCapacity(rows.sums.count + rows.sums.count / 4)
   }
 
   /// Removes and returns the copies of the selected rows.
@@ -275,9 +271,14 @@ extension ReplayedRows {
   /// one.
   private func loggedValues(of key: RawSpan, at place: EntryPlace) -> [[UInt8]] {
     do throws(FileError) {
-      if lastEntry?.place != place { lastEntry = (place, try log.payload(at: place)) }
-      guard case .request(let request) = lastEntry?.payload else { return [] }
-      return request.puts.filter { $0.key.rawSpan.isEqual(to: key) }.map(\.value)
+      if lastEntry?.place != place {
+        var values: [[UInt8]: [[UInt8]]] = [:]
+        if case .request(let request) = try log.payload(at: place) {
+          for put in request.puts { values[put.key, default: []].append(put.value) }
+        }
+        lastEntry = (place, values)
+      }
+      return lastEntry?.values[key.array()] ?? []
     } catch {
       return []
     }

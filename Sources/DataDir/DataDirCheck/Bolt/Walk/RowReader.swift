@@ -58,6 +58,18 @@ package struct RowReader {
     return value
   }
 
+  /// Returns the checksum of each row.
+  ///
+  /// - Throws: `FileError` if the file cannot be read; damage sets ``isWhole`` to false.
+  package mutating func sums(_ runner: some WorkRunner, progress: any ProgressSink)
+    throws(FileError) -> [RowSum]
+  {
+    progress.begin("rows", totalByteCount: database.byteCount)
+    return try reduce(into: [], runner, progress: progress) { sums, row, _ in
+      sums.append(RowSum(row.at, crc: row.crc, byteCount: row.byteCount))
+    }
+  }
+
   /// The tree of bucket `key`; nil without that bucket.
   private mutating func findTree() throws(FileError) -> BoltTree? {
     do {
