@@ -60,13 +60,14 @@ struct RawSpanTests {
   }
 
   @Test func `one set bit anywhere in a range makes it nonzero, and none outside does`() {
-    for place in 0..<40 {
-      var bytes = [UInt8](repeating: 0, count: 40)
+    for place in 0..<150 {
+      var bytes = [UInt8](repeating: 0, count: 150)
       bytes[place] = 0x10
       for start in 0...40 {
-        for end in start...40 {
-          #expect(bytes.rawSpan.isZero(start..<end) == !(start..<end).contains(place))
+        let wrong = (start...150).filter {
+          bytes.rawSpan.isZero(start..<$0) == (start..<$0).contains(place)
         }
+        #expect(wrong.isEmpty, "bit in byte \(place), range from \(start)")
       }
     }
   }

@@ -37,6 +37,11 @@ extension RawSpan {
   @inlinable
   package func isZero(_ range: Range<Int>) -> Bool {
     var offset = range.lowerBound
+    while offset &+ 64 <= range.upperBound {
+      let words = unsafe unsafeLoadUnaligned(fromByteOffset: offset, as: SIMD8<UInt64>.self)
+      if words != .zero { return false }
+      offset &+= 64
+    }
     while offset &+ 8 <= range.upperBound {
       if littleEndian(at: offset, as: UInt64.self) != 0 { return false }
       offset &+= 8

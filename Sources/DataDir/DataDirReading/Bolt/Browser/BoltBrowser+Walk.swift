@@ -38,7 +38,7 @@ extension BoltBrowser {
   ///     followed.
   ///   - body: Called with each event; returns false to stop.
   /// - Throws: `FileError` if the file cannot be read.
-  /// - Complexity: O(*n*) in the pages and items; keeps one page and a stack of page numbers
+  /// - Complexity: O(*n*) in the pages and items; keeps a few pages and a stack of page numbers
   package func walk(
     _ tree: BoltTree,
     from lowerBound: [UInt8] = [],
@@ -76,6 +76,7 @@ extension BoltBrowser {
     // Pages that were read as part of several others. A damaged file has some; a crafted one could
     // have the rest of the file in each page.
     var repeatedPageCount = 0
+    var reader = ReadAhead(self)
     while let reference = stack.popLast() {
       let id = reference.page
       guard !seen.contains(id.rawValue) else {
@@ -84,7 +85,8 @@ extension BoltBrowser {
       }
       var damage: [BoltDamage] = []
       let isCrafted = repeatedPageCount > filePageCount
-      let page = try load(id, pageCountMax: isCrafted ? 1 : .max, damage: &damage)
+      try reader.prepare(id.rawValue, before: stack.reversed().lazy.map(\.page.rawValue))
+      let page = try load(id, pageCountMax: isCrafted ? 1 : .max, from: reader, damage: &damage)
       for var damage in damage {
         damage.bucket = bucket
         guard body(.damage(page == nil ? reference.blamed(damage) : damage)) else { return }

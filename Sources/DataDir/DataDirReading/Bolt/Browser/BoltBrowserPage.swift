@@ -50,20 +50,26 @@ extension BoltBrowser {
   ///
   /// - Parameters:
   ///   - id: Page number; it may be out of bounds.
-  ///   - pageCountMax: Maximum number of pages to read, whatever the header says.
   ///   - damage: Receives the damage of the page's header.
   /// - Returns: The page, also if its header is damaged; nil if it is not in the file.
   /// - Throws: `FileError` if the file cannot be read.
-  package func load(
+  package func load(_ id: PageID, damage: inout [BoltDamage]) throws(FileError) -> BoltPage? {
+    try load(id, pageCountMax: .max, from: ReadAhead(self), damage: &damage)
+  }
+
+  /// The same within a walk, and with a limit on the number of pages, whatever the header says.
+  func load(
     _ id: PageID,
-    pageCountMax: Int = .max,
+    pageCountMax: Int,
+    from reader: ReadAhead,
     damage: inout [BoltDamage]
   ) throws(FileError) -> BoltPage? {
     guard id.rawValue < pageBound, let start = id.byteOffset(pageByteCount: pageByteCount) else {
       damage.append(outOfRange(id))
       return nil
     }
-    var bytes = try file.bytes(at: start, byteCount: pageByteCount)
+    var bytes: [UInt8] = []
+    try reader.extend(&bytes, from: start, to: pageByteCount)
     let header: PageHeader
     do throws(BoltError) {
       header = try PageHeader(decoding: bytes.rawSpan)
@@ -78,7 +84,7 @@ extension BoltBrowser {
     }
     let said = try runPageCount(of: header, at: id, first: (start, bytes), damage: &damage)
     let pageCount = min(said, pageCountMax)
-    if pageCount > 1 { try file.extend(&bytes, from: start, to: pageCount * pageByteCount) }
+    if pageCount > 1 { try reader.extend(&bytes, from: start, to: pageCount * pageByteCount) }
     return BoltPage(id: id, header: header, bytes: bytes, pageCount: pageCount)
   }
 
