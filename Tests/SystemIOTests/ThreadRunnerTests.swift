@@ -101,6 +101,28 @@ struct ThreadRunnerTests {
     #expect((100..<110).contains(sent.value))
   }
 
+  @Test(arguments: [1, 2], [[], [1], [2], [1, 2]])
+  func `work that runs together gives the first value, or the first error`(
+    workers: Int,
+    failing: [Int]
+  ) {
+    struct Failure: Error { let piece: Int }
+    let ended = Counter()
+    let result = Result {
+      try ThreadRunner(workerCount: workers).together {
+        if failing.contains(1) { throw Failure(piece: 1) }
+        return "first"
+      } and: {
+        if failing.contains(2) { throw Failure(piece: 2) }
+        ended.add(1)
+      }
+    }
+    switch result {
+    case .success(let value): #expect(failing.isEmpty && value == "first" && ended.value == 1)
+    case .failure(let error): #expect((error as? Failure)?.piece == failing.first ?? 0)
+    }
+  }
+
   @Test func `there is at least one worker by default`() {
     #expect(ThreadRunner().workerCount >= 1)
     #expect(ThreadRunner(workerCount: -3).workerCount == 1)

@@ -32,26 +32,27 @@ package protocol WorkRunner: Sendable {
 }
 
 extension WorkRunner {
-  /// Runs two pieces of work at the same time.
+  /// Runs two pieces of work at the same time, the first on the calling thread.
   ///
   /// - Returns: What the first gives.
   /// - Throws: The error of the first, or else of the second.
-  package func together<Value: Sendable>(
-    _ first: @escaping @Sendable () throws -> Value,
+  package func together<Value>(
+    _ first: () throws -> Value,
     and second: @escaping @Sendable () throws -> Void
   ) throws -> Value {
-    var results: [Result<Value?, any Error>] = []
-    inOrder(2) { place in
-      Result { () throws -> Value? in
-        if place == 0 { return try first() }
-        try second()
-        return nil
+    var (value, failure) = (Value?.none, (any Error)?.none)
+    // Nil starts the first piece, and the outcome of the second follows it.
+    pipe { (send: (Result<Void, any Error>?) -> Bool) in
+      if send(nil) { _ = send(Result(catching: second)) }
+    } consume: { outcome in
+      do { if let outcome { try outcome.get() } else { value = try first() } } catch {
+        failure = error
       }
-    } consume: { result in
-      results.append(result)
-      return if case .success = result { true } else { false }
+      return failure == nil
     }
-    return try results.compactMap { try $0.get() }[0]
+    if let failure { throw failure }
+    guard let value else { preconditionFailure("the runner has dropped an item of its pipe") }
+    return value
   }
 }
 

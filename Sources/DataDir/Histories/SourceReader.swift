@@ -171,7 +171,7 @@ package final class SourceReader: Sendable {
   package func rows() throws -> HashedRows {
     if let rows = knownRows.withLock({ $0 }) { return rows }
     let marks = (compactRevision, finishedCompactRevision)
-    let found = try runner.together { [self] in
+    let found = try runner.together {
       try HashedRows(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
         try log().writes
       }
@@ -192,6 +192,13 @@ package final class SourceReader: Sendable {
   ///
   /// - Throws: `FileError` if the log cannot be read.
   package func log() throws(FileError) -> HashedLog { try log(progress) }
+
+  /// Reads the entries on another core, while some work runs that does not need them yet.
+  ///
+  /// - Throws: The error of the work; `FileError` if the log cannot be read.
+  package func readingLog<Value>(during work: () throws -> Value) throws -> Value {
+    try runner.together(work) { [self] in _ = try log(SilentProgress()) }
+  }
 
   private func log(_ progress: any ProgressSink) throws(FileError) -> HashedLog {
     try knownLog.withLock { known throws(FileError) in

@@ -20,7 +20,7 @@ extension SourceFacts {
     guard let report = source.report, let parts = report.parts else { return }
     (isDirectory, isRunning) = (report.kind == .dataDir, report.isRunning)
     memberID = parts.wal?.metadata?.nodeID ?? report.facts.memberID.flatMap { parseHexID($0) }
-    database = try DatabaseFacts(source)
+    database = try source.readingLog { try DatabaseFacts(source) }
     log = try LogFacts(source)
     snapshotIndex = Self.snapshotIndex(of: report)
     configurations = parts.configurations

@@ -228,13 +228,18 @@ package struct RepairPlanner<Runner: WorkRunner> {
       try isDatabaseSound(layout, ChangedView(base: fileSystem, changes: changes), replay)
     } rebuild: { source, endsAtHole in
       defer { replay = nil }
-      return try Replayer(fileSystem, runner: runner, progress: progress).rebuild(
-        source.layout,
-        path: source.path,
-        continuing: source.path == path ? replay : nil,
-        flags: goal.flags,
-        endsAtHole: endsAtHole
-      )
+      let finished = source.path == path ? replay.take() : nil
+      func rebuild() throws -> DatabaseRebuild {
+        try Replayer(fileSystem, runner: runner, progress: progress).rebuild(
+          source.layout,
+          path: source.path,
+          continuing: finished,
+          flags: goal.flags,
+          endsAtHole: endsAtHole
+        )
+      }
+      // A new replay keeps one core busy, and the proof will need the entries.
+      return try finished == nil ? source.readingLog(during: rebuild) : rebuild()
     } endReplay: {
       replay = nil
     } open: { file in
