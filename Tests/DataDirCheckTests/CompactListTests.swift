@@ -74,7 +74,7 @@ struct CompactListTests {
     try Law("tables agree with dictionaries", cases: 200) { choices in
       let all: [UInt64] = Array(0..<40) + [1 << 32, 1 << 63, .max]
       let keys = (0..<120).map { _ in choices.element(of: all) }
-      var (table, plain) = (ContentTable(capacity: 0, key: { keys[$0] }), [UInt64: Int]())
+      var (table, plain) = (ContentTable(for: keys.indices, key: { keys[$0] }), [UInt64: Int]())
       var (numbering, numbers) = (Numbering(), [UInt64: Int]())
       for (position, key) in keys.enumerated() {
         numbers[key] = numbers[key] ?? numbers.count

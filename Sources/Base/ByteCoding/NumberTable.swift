@@ -9,6 +9,9 @@ package struct NumberTable: Sendable {
     var number: UInt32 = 0
   }
 
+  /// How many numbers ahead to prefetch, so that a slot has arrived when its turn comes.
+  package static let prefetchDistance = 8
+
   private var slots = [Slot](repeating: Slot(), count: 8)
   private var count = 0
 

@@ -14,7 +14,13 @@ package struct Numbering: Sendable {
 
   /// The number of a word; nil if it has none.
   package subscript(word: UInt64) -> Int? {
-    table.find(word.tableHash) { words[Int($0)] == word }.map(Int.init)
+    guard let found = table.find(word.tableHash, where: { words[Int($0)] == word }) else {
+      return nil
+    }
+    // Words are mostly looked up in order. So the cache misses can overlap.
+    let ahead = Int(found) + NumberTable.prefetchDistance
+    if ahead < words.count { table.prefetch(words[ahead].tableHash) }
+    return Int(found)
   }
 
   /// Returns the number of a word; a new word gets the next one.

@@ -205,7 +205,7 @@ package struct HashedRows: Sendable {
   private func lastCompactionsThatKeep() -> [Int64] {
     var ends = [Int64](repeating: .max, count: rows.count)
     // For each key, the position of its next row.
-    var later = ContentTable(capacity: rows.count, key: { [rows] in rows[$0].content.key })
+    var later = ContentTable(for: rows.indices, key: { [rows] in rows[$0].content.key })
     for position in rows.indices.sorted(by: { rows[$0].revision > rows[$1].revision }) {
       let row = rows[position]
       if let next = later.insert(position) {

@@ -84,7 +84,7 @@ struct LoggedRows {
     let firsts = positions.map { Int32(puts[writes[$0].content] ?? $0) }
     let writesOf = Groups(positions, in: firsts, count: writes.count)
     // For each write: how many writes its key has had so far, and whether they are all equal.
-    var keys = ContentTable(capacity: writes.count, key: { writes[$0].content.key })
+    var keys = ContentTable(for: writes.indices, key: { writes[$0].content.key })
     var summaries: [(count: Int32, areAllSame: Bool)] = []
     for position in writes.indices {
       let earlier = keys.insert(position)
@@ -122,7 +122,7 @@ struct LoggedRows {
     let newest = NewestRows(rows)
     let hasRevocation = writes.contains { $0.kind == .revocation }
     let lastRange = writes.last { $0.kind == .range }?.index ?? 0
-    var seen = ContentTable(capacity: writes.count, key: { writes[$0].content.key })
+    var seen = ContentTable(for: writes.indices, key: { writes[$0].content.key })
     let missing = writes.indices.reversed().filter { position in
       let write = writes[position]
       guard seen.insert(position) == nil, write.kind == .put else { return false }

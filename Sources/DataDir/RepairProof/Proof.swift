@@ -103,7 +103,7 @@ package struct Proof: Sendable {
   /// Returns the row of each key that the result serves, or has served at an earlier revision.
   ///
   /// - Complexity: O(*n*) in the rows
-  package func servedRows(upTo revision: Int64 = .max) -> some Sequence<HashedRow> {
+  package func servedRows(upTo revision: Int64 = .max) -> RowList {
     LiveKeys(rows, at: min(revision, lastRevision)).all
   }
 

@@ -17,7 +17,7 @@ package struct NewestRows: Sendable {
 
   private init(_ rows: RowList, _ counts: (HashedRow) -> Bool, keepsTombstones: Bool) {
     (self.rows, isNewest) = (rows, Array(repeating: false, count: rows.count))
-    table = ContentTable(capacity: rows.count, key: { rows[$0].content.key })
+    table = ContentTable(for: rows.indices, key: { rows[$0].content.key })
     for (position, row) in rows.enumerated() where counts(row) {
       if let earlier = table.insert(position) { isNewest[earlier] = false }
       isNewest[position] = keepsTombstones || row.isPut
@@ -30,5 +30,7 @@ package struct NewestRows: Sendable {
   }
 
   /// All of them, in order.
-  package var all: some Sequence<HashedRow> { zip(rows, isNewest).lazy.filter(\.1).map(\.0) }
+  ///
+  /// - Complexity: O(*n*) in the rows
+  package var all: RowList { rows.keeping(at: { isNewest[$0] }) }
 }

@@ -55,9 +55,14 @@ package struct RowList: RandomAccessCollection, ExpressibleByArrayLiteral, Senda
 
   /// Returns the rows that fulfill a condition.
   package func keeping(_ isKept: (HashedRow) -> Bool) -> RowList {
+    keeping(at: { isKept(self[$0]) })
+  }
+
+  /// Returns the rows at some positions.
+  func keeping(at isKept: (Int) -> Bool) -> RowList {
     var kept = self
     (kept.prefixCount, kept.places, kept.passedCount) = (0, [], 0)
-    for position in indices where isKept(self[position]) { kept.append(place(at: position)) }
+    for position in indices where isKept(position) { kept.append(place(at: position)) }
     return kept
   }
 

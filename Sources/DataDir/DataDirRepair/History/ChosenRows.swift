@@ -58,7 +58,7 @@ struct ChosenRows: RandomAccessCollection, Sendable {
   }
 
   /// Returns an empty table of keys for the present positions.
-  func keyTable() -> ContentTable { ContentTable(capacity: count, key: { self[$0].content.key }) }
+  func keyTable() -> ContentTable { ContentTable(for: indices, key: { self[$0].content.key }) }
 
   /// Returns the position of the last row of each key, in order.
   func newestPositions() -> [Int] {

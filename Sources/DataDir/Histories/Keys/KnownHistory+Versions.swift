@@ -74,7 +74,9 @@ extension KnownHistory {
     let floor = base.map { rows[$0].sum.main } ?? 0
     let isReplaced = sureStep.map { match.lower[$0] >= floor } ?? false
     if !isReplaced {
-      var version = base.map(version(ofRow:)) ?? KeyVersion(origin: .nothing, revisions: 1...1)
+      // A method as an argument of `map` would copy the whole history.
+      var version = KeyVersion(origin: .nothing, revisions: 1...1)
+      if let base { version = self.version(ofRow: base) }
       version.isCertain = true
       state.versions.append(version)
     }

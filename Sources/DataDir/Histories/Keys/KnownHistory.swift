@@ -154,7 +154,7 @@ package struct KnownHistory: Sendable {
         let write = log.writes[position]
         let row = made.first { rows[$0].content.key == write.content.key }
 
-        guard row.map(isReplaced) ?? true else { continue }
+        if let row, !isReplaced(row) { continue }
         let isNew = write.expectedRevision == 0
         let before = isNew ? VersionNumbers() : previous(of: position, number).flatMap(known)
         // Damage to a value leaves the numbers of its row as they were.

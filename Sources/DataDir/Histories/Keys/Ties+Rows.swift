@@ -19,7 +19,7 @@ extension Ties {
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ rows: some Sequence<HashedRow>, _ writes: [HashedWrite], number: (UInt64) -> Int64) {
     let (unseen, ambiguous) = (0 as Int64, -1 as Int64)
-    var positions = ContentTable(capacity: writes.count, content: { writes[$0].content })
+    var positions = ContentTable(for: writes.indices, content: { writes[$0].content })
     var revisions = [Int64](repeating: unseen, count: writes.count)
     // A put that keeps the value or the lease can write any row of its key.
     let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))

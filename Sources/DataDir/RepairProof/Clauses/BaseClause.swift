@@ -238,7 +238,7 @@ struct BaseClause {
   /// Each put counts on from the row of its key before it, unless etcd has run without that row.
   private func brokenChains() -> [Objection] {
     let rows = start.rows
-    var newest = ContentTable(capacity: rows.count, key: { rows[$0].content.key })
+    var newest = ContentTable(for: rows.indices, key: { rows[$0].content.key })
     var keys = Set<UInt64>()
     for (position, row) in rows.enumerated() {
       let last = newest.insert(position).flatMap { rows[$0].isPut ? rows[$0].numbers : nil }

@@ -49,7 +49,7 @@ struct EarlierPuts {
   private func outOfOrder() -> [HashedWrite] {
     let later = rows[rows.partitioningIndex { $0.sum.main >= compaction }...]
     // For each content its last row that is not passed yet, and for each row the same one before it.
-    var last = ContentTable(capacity: later.count, content: { [rows] in rows[$0].content })
+    var last = ContentTable(for: later.indices, content: { [rows] in rows[$0].content })
     let before = later.indices.map { last.insert($0).map(Int32.init) }
     var (end, found, compactedCount) = (later.endIndex, [HashedWrite](), 0)
     for put in puts.reversed() {

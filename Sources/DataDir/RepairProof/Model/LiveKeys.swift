@@ -19,7 +19,7 @@ struct LiveKeys {
   subscript(key: UInt64) -> HashedRow? { newest[key] }
 
   /// All rows, in order.
-  var all: some Sequence<HashedRow> { newest.all }
+  var all: RowList { newest.all }
 
   /// Returns the keys that have another row in other rows, or exist on one side only.
   func differences(from other: LiveKeys) -> Set<UInt64> {

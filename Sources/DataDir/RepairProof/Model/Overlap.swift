@@ -50,7 +50,7 @@ struct Overlap {
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ start: Claim.Start, _ run: Run) {
     (rows, revision) = (start.rows, start.revision)
-    newest = ContentTable(capacity: rows.count, key: { [rows] in rows[$0].content.key })
+    newest = ContentTable(for: rows.indices, key: { [rows] in rows[$0].content.key })
     let switches = run.pieces.flatMap(\.log.changes).filter {
       $0.bucket == .alarm || $0.bucket == .auth
     }
