@@ -35,7 +35,7 @@ private final class WatchedFile: ReadableFile {
 @Suite(.deadline)
 struct ReadAheadTests {
   /// Their leaves have one to three pages.
-  private static let pairs = (0..<900).map { number in
+  private static let pairs = (0..<9_000).map { number in
     (key: "k\(1_000 + number)", value: [UInt8](repeating: UInt8(number % 251), count: number % 290))
   }
   private static let image = BoltImage(pageByteCount: 512, buckets: [.init("many", pairs)])

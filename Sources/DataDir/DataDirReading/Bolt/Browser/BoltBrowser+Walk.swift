@@ -76,7 +76,7 @@ extension BoltBrowser {
     // Pages that were read as part of several others. A damaged file has some; a crafted one could
     // have the rest of the file in each page.
     var repeatedPageCount = 0
-    var reader = ReadAhead(self)
+    var (reader, leafDepth) = (ReadAhead(self), 0)
     while let reference = stack.popLast() {
       let id = reference.page
       guard !seen.contains(id.rawValue) else {
@@ -85,7 +85,10 @@ extension BoltBrowser {
       }
       var damage: [BoltDamage] = []
       let isCrafted = repeatedPageCount > filePageCount
-      try reader.prepare(id.rawValue, before: stack.reversed().lazy.map(\.page.rawValue))
+      if reference.depth == leafDepth {
+        let siblings = stack.reversed().lazy.prefix { $0.depth == reference.depth }
+        try reader.prepare(id.rawValue, before: siblings.map(\.page.rawValue))
+      }
       let page = try load(id, pageCountMax: isCrafted ? 1 : .max, from: reader, damage: &damage)
       for var damage in damage {
         damage.bucket = bucket
@@ -106,6 +109,8 @@ extension BoltBrowser {
           stack.append(Reference(page: child, depth: depth, parent: id, item: position))
         }
       } else {
+        leafDepth = reference.depth
+        reader.note(leaf: page)
         guard walkLeaf(page, from: lowerBound, bucket: bucket, body) else { return }
       }
     }
