@@ -69,7 +69,7 @@ package struct ContentTable: Sendable {
     table.find(wanted.tableHash) { content(Int($0)) == wanted }.map(Int.init)
   }
 
-  /// Lists are mostly inserted and looked up in order. So the cache misses can overlap.
+  /// Starts to load the slot of a position; lists are mostly inserted and looked up in order.
   private func prefetch(_ position: Int) {
     if positions.contains(position) { table.prefetch(content(position).tableHash) }
   }
