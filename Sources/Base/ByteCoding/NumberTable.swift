@@ -9,7 +9,7 @@ package struct NumberTable: Sendable {
     var number: UInt32 = 0
   }
 
-  /// How many numbers ahead to prefetch, so that a slot has arrived when its turn comes.
+  /// How many lookups ahead a slot is prefetched, so that it is cached when it is needed.
   package static let prefetchDistance = 8
 
   private var slots = [Slot](repeating: Slot(), count: 8)

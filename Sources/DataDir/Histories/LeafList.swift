@@ -19,7 +19,7 @@ struct LeafList {
     /// The same for its last item.
     var hasLast = false
 
-    /// Describes it for the search of old trees, with the last compaction that keeps all its rows.
+    /// Summarizes the leaf for ``OldTrees``, with the last compaction that keeps all its rows.
     func part(of all: [HashedRow], compacted: Int64) -> OldTrees.Part {
       OldTrees.Part(
         first: hasFirst ? all[rows.lowerBound].revision : nil,

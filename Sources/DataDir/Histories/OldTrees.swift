@@ -37,9 +37,9 @@ struct OldTrees {
 
   /// Spans before the first leaf, and from the last row of a leaf to the first row of the next.
   private(set) var spans: [RowSpan] = []
-  /// The pages that have a part.
+  /// For each summarized page, its position in `parts`.
   private var numbers: Numbering
-  /// The parts, by these numbers.
+  /// The summaries of the pages.
   private var parts: [Part] = []
   /// What the branches above each of them show about its compaction; nil if none leads to it.
   private var inherited: [Compaction?] = []

@@ -1,10 +1,10 @@
 package import SchemaFormat
 
-/// Revisions between two rows, in which only a compaction can have hidden further rows.
+/// A range of revisions whose rows are all known, except those that a compaction removed.
 package struct RowSpan: Sendable {
   /// The two rows.
   package var range: ClosedRange<Revision>
-  /// That compaction was at this revision at most; `.max` if nothing shows it.
+  /// Upper bound of the compact revision for this range; `.max` if it is unknown.
   var compacted: Int64
 
   init(_ range: ClosedRange<Revision>, compacted: Int64) {

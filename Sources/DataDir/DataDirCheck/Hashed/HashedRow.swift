@@ -89,13 +89,13 @@ package struct HashedRow: BitwiseCopyable, Sendable {
     (self.sum, self.content, self.lease, self.numbers) = (sum, content, lease, numbers)
   }
 
-  /// Whether the tree of the database leads to it.
+  /// Whether the row is reachable from the current root of the database.
   package var isReached: Bool {
     get { tree == .current || tree == .both }
     set { tree = newValue ? isOfOldTree ? .both : .current : isOfOldTree ? .old : .none }
   }
 
-  /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
+  /// Whether the row is reachable from the root of an earlier commit, in an undamaged leaf.
   package var isOfOldTree: Bool {
     get { tree == .old || tree == .both }
     set { tree = newValue ? isReached ? .both : .old : isReached ? .current : .none }

@@ -3,7 +3,7 @@ package import SchemaFormat
 
 /// Rows that share their memory with other lists.
 ///
-/// A database, a base that is joined from it, and the replay of its WAL have nearly the same rows.
+/// A member's database, its repaired copy and the replay of its WAL have nearly the same rows.
 /// A row that is taken from another list costs 8 bytes here, instead of 80.
 package struct RowList: RandomAccessCollection, ExpressibleByArrayLiteral, Sendable {
   private struct Place: Equatable {

@@ -3,9 +3,9 @@ internal import DataDirCheck
 internal import Histories
 internal import SchemaFormat
 
-/// The rows of a join, without their bytes; one that is copied unchanged takes 4 bytes.
+/// The rows that a repair has chosen for a new database, as references to their sources.
 struct ChosenRows: RandomAccessCollection, Sendable {
-  /// A row, and where its bytes come from.
+  /// A row of the new database: copied from a source, or rebuilt from a WAL entry.
   struct Row {
     var at: RevisionKey
     var content: WrittenContent

@@ -265,7 +265,7 @@ struct JoinedRows: Sendable {
     return list
   }
 
-  /// The leases of the keys that exist.
+  /// Returns the IDs of the leases that are attached to live keys.
   ///
   /// - Throws: `FileError` if a source cannot be read, or has changed.
   func leases() throws -> Set<Int64> {

@@ -142,7 +142,7 @@ package struct RepairPlan: Sendable {
   var mendedPaths: Set<String> = []
   /// The database before old rows were left out for a compaction; nil if there is none.
   var uncompacted: DatabaseSource?
-  /// Finds the keys of the rows and entries of all sources; nil without a proof.
+  /// Finds the name of a key by its hash, in any source; nil until the plan has a proof.
   var lookup: SourceLookup?
   /// Reads the sources, also around bad sectors.
   let reader: any FileSystem

@@ -13,7 +13,7 @@ final class HashingStorage: RowStorage {
   private(set) var rows: RowList
   /// Whether an entry has read a value that was not kept.
   private(set) var lacksValue = false
-  /// The number of rows that the writes can lead to, unless they delete many keys at once.
+  /// Rows to reserve memory for; a range delete or a lease revocation can add more.
   let rowCountMax: Int
   private let start: Claim.Start
   /// The current value and lease of each key; nil if they are not kept.
