@@ -46,7 +46,8 @@ package enum KeyInterval: Equatable, Sendable {
       Self.end(ofPrefix: prefix) == [0] ? (prefix, nil) : (prefix, Self.end(ofPrefix: prefix))
     case .range(let first, let end): (first, end)
     case .from(let first): (first, nil)
-    case .all: ([], nil)
+    // The row that raises the revision has an empty key, which no client of etcd sees.
+    case .all: ([0], nil)
     }
   }
 

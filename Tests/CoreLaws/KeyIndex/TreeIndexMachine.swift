@@ -262,7 +262,8 @@ extension [UInt8] {
     case .range(let first, let end):
       !lexicographicallyPrecedes(first) && lexicographicallyPrecedes(end)
     case .from(let first): !lexicographicallyPrecedes(first)
-    case .all: true
+    // A request names all keys as those from `\0` on.
+    case .all: !isEmpty
     }
   }
 }
