@@ -47,7 +47,8 @@ struct AssayKitPackageTests {
       cp -R Package.swift Sources Tests Tools "$WORK/assay"
       cp -R Fixtures/etcd-3.5 "$WORK/torn"
       cd "$WORK"
-      truncate -s 1396965 torn/member/wal/*.wal
+      printf "\\0\\4\\0\\0\\0\\0\\0\\0\\10\\2\\20\\1\\32\\371\\7\\10" |
+        dd of="$(ls torn/member/wal/*.wal)" bs=1 seek=1396992 conv=notrunc status=none
       git -C assay init --quiet
       git -C assay add --all
       git -C assay -c user.name=test -c user.email=test@example.com commit --quiet -m release

@@ -182,12 +182,12 @@ struct ClusterAdviceTests {
     #expect(named.output.contains("move m1/member.before-repair to `member`"), "\(named)")
   }
 
-  @Test func `a member whose only fault is a torn tail is not replaced`() throws {
+  @Test func `a member whose only fault is a truncated WAL is not replaced`() throws {
     let members = Repository.path("Fixtures/etcd-3.5-three-members")
     let desk = try Desk("cp -R '\(members)'/m? . && truncate -s 135100 m1/member/wal/*.wal")
     let run = try desk.run("assay verify m1 m2 m3")
-    #expect(run.status == 0 && !run.output.contains("member replace"), "\(run)")
-    #expect(run.output.contains("assay repair m1 m2 m3 --in-place"), "\(run)")
+    #expect(run.status == 4 && !run.output.contains("member replace"), "\(run)")
+    #expect(run.output.contains("assay repair m1 m2 m3 --in-place ||"), "\(run)")
   }
 
   @Test func `the command to go on alone keeps the other members as sources`() throws {

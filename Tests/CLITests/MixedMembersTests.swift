@@ -49,7 +49,7 @@ struct MixedMembersTests {
     let desk = try desk("purged")
     #expect(try desk.run("assay repair m1 m2 m3 --output new").status == 4)
     let plan = try desk.run("assay verify m1 m2 m3").output
-    #expect(plan.contains("LOSES the changes of revisions 92 and later"), "\(plan)")
+    #expect(plan.contains(/revision 91.*\n +LOSES entries 111 to 189/), "\(plan)")
   }
 
   @Test func `a mended WAL that may lack its end is refused before anything is written`() throws {

@@ -32,7 +32,8 @@ struct MixedOriginTests {
         + "truncate -s $size $W; assay verify m | head -1; done"
     ).output.split(separator: "\n")
     #expect(
-      verdicts.count == 9 && verdicts.allSatisfy { $0.contains("end of the WAL is missing") },
+      verdicts.count == 9
+        && verdicts.allSatisfy { $0.contains("the WAL is truncated") && !$0.contains("any key") },
       "\(verdicts)"
     )
   }

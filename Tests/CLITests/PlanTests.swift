@@ -10,6 +10,11 @@ struct PlanTests {
   private static let three = "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? ."
   private static let twoAreGone = "\(three) && rm -r m2/member m3/member"
 
+  /// The member that is left has lost an entry and a page, so the most data are of no one moment.
+  private static let hasTwoResults =
+    twoAreGone + " && printf XX | dd of=$(ls m1/member/wal/*.wal) bs=1 seek=20000 conv=notrunc"
+    + " && dd if=/dev/zero of=m1/member/snap/db bs=4096 seek=4 count=1 conv=notrunc"
+
   private func plan(_ desk: Desk, _ paths: String) throws -> PrintedPlan {
     try PrintedPlan(json: desk.run("assay verify \(paths) -w json").output)
   }
@@ -39,7 +44,7 @@ struct PlanTests {
   }
 
   @Test func `text, JSON and page have the same options and commands`() throws {
-    let desk = try Desk(Self.twoAreGone)
+    let desk = try Desk(Self.hasTwoResults)
     let options = try plan(desk, "m1 m2 m3").options
     let text = PrintedPlan.options(in: try desk.run("assay verify m1 m2 m3 --html p").output)
     let page = try desk.run("cat p").output.replacing(/&#(\d+);/) {
@@ -59,7 +64,7 @@ struct PlanTests {
 
   @Test func `where something is lost, each option has its loss, and one suits Kubernetes`() throws
   {
-    let desk = try Desk(Self.twoAreGone)
+    let desk = try Desk(Self.hasTwoResults)
     let options = try plan(desk, "m1 m2 m3").options
     #expect(options.allSatisfy { !$0.loses.isEmpty && $0.grade != "whole" })
     #expect(options.map(\.suitsKubernetes) == [false, true])

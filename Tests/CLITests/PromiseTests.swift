@@ -62,7 +62,13 @@ struct PromiseTests {
     for (commands, words) in try promises("plan") {
       let desk = try Desk("cp -R '\(Repository.path("Fixtures/released/assayd-6083706b"))' m")
       let run = try desk.run(commands + " -w json")
-      let found = try self.words(of: run)
+      var found = try self.words(of: run)
+      // The hash after a jump of the revision is unknown, and so left out.
+      if found.contains("steps.name"), run.output.contains("bump-revision") {
+        found += try self.words(of: desk.run(commands + " --no-bump -w json")).filter {
+          $0 == "hashKV"
+        }
+      }
       #expect(Set(words).subtracting(found) == [], "\(commands)")
     }
   }

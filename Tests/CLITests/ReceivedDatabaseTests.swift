@@ -75,7 +75,10 @@ struct ReceivedDatabaseTests {
     let desk = try Desk(Self.pending)
     let made = try desk.run(command)
     let run = try desk.run("assay verify new")
-    #expect(run.status == 0 && run.output.contains("revision 27, 26 keys"), "\(made) \(run)")
+    #expect(
+      run.status == 0 && run.output.contains(/revision (10000000)?27, 26 keys/),
+      "\(made) \(run)"
+    )
   }
 
   @Test func `a received database that the WAL has not recorded is not left out in silence`() throws
@@ -84,7 +87,7 @@ struct ReceivedDatabaseTests {
     let desk = try Desk(
       Self.unpack + " && root=$(od -An -tu8 -j32 -N8 cut/member/snap/db) && " + Self.pending
         + " && dd if=/dev/zero of=db bs=4096 seek=$((root)) count=1 conv=notrunc"
-        + " && truncate -s 1360 ../wal/*"
+        + " && truncate -s 1360 ../wal/* && truncate -s 64000000 ../wal/*"
     )
     let report = try desk.run("assay verify cut -v").output
     #expect(

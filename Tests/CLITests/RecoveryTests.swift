@@ -74,10 +74,11 @@ struct RecoveryTests {
   @Test func `a restore in place puts the old log aside, and raises the revision`() throws {
     let desk = try Desk(large: "mv d/member/wal w")
     let restore = "assay snap restore backup.db --data-dir d --wal-dir w --in-place"
-    #expect(try desk.run(restore).errors.contains("without --bump-revision"))
-    #expect(try desk.run(restore + " --bump-revision 1000000 --mark-compacted").status == 0)
+    #expect(try desk.run(restore + " --no-bump").status == 0)
+    #expect(try desk.run("assay verify d --wal-dir w").output.contains(/revision \d{4},/))
+    #expect(try desk.run(restore).status == 0)
     #expect(try desk.names() == ["backup.db", "d", "w", "w.old", "w.old-2"])
-    #expect(try desk.run("assay verify d --wal-dir w").output.contains("revision 1006"))
+    #expect(try desk.run("assay verify d --wal-dir w").output.contains("revision 100000"))
   }
 
   @Test func `a voter whose log is cut beside other damage is replaced, and not repaired`() throws {

@@ -152,13 +152,15 @@ struct StepsTests {
     #expect(run.output == "etcd.yaml\nkube-apiserver.yaml\nother.yaml\n", "\(run)")
   }
 
-  @Test func `the saved copy of a torn segment has the permissions of that segment`() throws {
+  @Test func `the saved copy of a truncated segment has the permissions of that segment`() throws {
     let desk = try Desk(
       "set -- d/member/wal/*.wal && chmod 640 $1"
         + " && end=$(assay wal dump d | awk '$4 == \"state\" { last = $2 } END { print last }')"
         + " && truncate -s $((end + 12)) $1"
     )
-    let run = try desk.run("assay wal repair d --in-place > out; stat -c %a d/member/wal/*.broken")
+    let run = try desk.run(
+      "assay wal repair d --in-place --accept-loss > out; stat -c %a d/member.*/wal/*.wal"
+    )
     #expect(run.output == "640\n", "\(run)")
   }
 

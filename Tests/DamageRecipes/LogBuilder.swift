@@ -31,6 +31,15 @@ package struct LogBuilder: Sendable {
     return log
   }
 
+  /// The data of an entry whose transaction has 300 others inside it, one in the other.
+  package static let deepTransaction: [UInt8] = {
+    func field(_ number: UInt8, _ body: [UInt8]) -> [UInt8] {
+      let length = [UInt8(body.count & 0x7f | 0x80), UInt8(body.count >> 7)]
+      return [number << 3 | 2] + length + body
+    }
+    return field(6, (0..<300).reduce([]) { inner, _ in field(2, field(4, inner)) })
+  }()
+
   /// Appends the entry that adds the log's own member.
   ///
   /// Without it, no server can become leader.

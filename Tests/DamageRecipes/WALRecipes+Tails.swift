@@ -5,12 +5,23 @@ internal import WALFormat
 /// Damage to the end of a log and to the contents of its records.
 extension WALRecipes {
   static let tails = [
-    LogRecipe("W8", "warning", "the file ends inside the last record") {
+    LogRecipe("W8", "error", "the file ends inside the last record") {
       var log = LogBuilder.sound
       log.entry(data: nil)
       var files = log.files(preallocated: 0)
       files[log.lastPath]?.removeLast(5)
       return files
+    },
+    LogRecipe("W8", "error", "the file ends after a record, without its reserve") {
+      LogBuilder.sound.files(preallocated: 0)
+    },
+    LogRecipe("W8", "warning", "etcd has gone on after the file was cut inside a record") {
+      var log = LogBuilder.sound
+      let cut = log.current.bytes + [0x40, 0, 0]
+      log.term += 1
+      log.entry()
+      log.put()
+      return log.files(preallocated: 0).merging([log.lastPath + ".broken": cut]) { $1 }
     },
     LogRecipe("W8", "warning", "a sector of the last entry was not written") {
       var log = LogBuilder.sound
@@ -42,6 +53,20 @@ extension WALRecipes {
       for _ in 0..<4 { log.put(byteCount: 300) }
       return log.files().zeroing(log.lastPath, end..<end - end % 512 + 1024)
     },
+    LogRecipe(
+      "W8",
+      "error",
+      "the missing end of a sector held an entry that a later record commits"
+    ) {
+      var log = LogBuilder.sound
+      for _ in 0..<20 { log.entry() }
+      let start = log.current.bytes.count
+      log.proposePut(byteCount: 512 - start % 512)
+      let end = log.current.bytes.count
+      log.state(commit: log.nextIndex - 1)
+      log.put()
+      return log.files().zeroing(log.lastPath, start..<end)
+    },
     LogRecipe("W8", "error", "a sector is missing before a snapshot record") {
       var log = LogBuilder.sound
       let end = log.current.bytes.count
@@ -56,12 +81,10 @@ extension WALRecipes {
       consistentIndex: 12
     ) {
       var log = LogBuilder.sound
-      for _ in 0..<3 { log.entry(data: [UInt8](repeating: 0x3a, count: 100)) }
-      return log.files(preallocated: 0).cutting(
-        log.lastPath,
-        at: log.current.frameOffsets.last ?? 0
-      )
-      .cutting(log.lastPath, by: 200)
+      let end = log.current.bytes.count
+      for _ in 0..<3 { log.proposePut(byteCount: 700) }
+      return log.files().zeroing(log.lastPath, end - end % 512 + 1024..<log.current.bytes.count)
+
     },
     LogRecipe("W8", "error", "the last segment is empty") {
       var log = LogBuilder.sound
@@ -110,10 +133,9 @@ extension WALRecipes {
     LogRecipe("W8", "error", "the log is torn before a committed entry") {
       var log = LogBuilder.sound
       log.state(commit: 10)
-      log.entry(data: nil)
-      var files = log.files(preallocated: 0)
-      files[log.lastPath]?.removeLast(5)
-      return files
+      let end = log.current.bytes.count
+      log.entry(data: [UInt8](repeating: 0x3a, count: 2000))
+      return log.files().zeroing(log.lastPath, end - end % 512 + 1024..<log.current.bytes.count)
     },
     LogRecipe("W8", "error", "the last record does not decode, and no sector of it is zero") {
       var log = LogBuilder.sound
@@ -154,6 +176,19 @@ extension WALRecipes {
     LogRecipe("W9", "error", "a state does not decode") {
       var log = LogBuilder.sound
       log.current.append(.state, data: [0x10])
+      return log.files()
+    },
+    LogRecipe("W9", "error", "the type of a state's record is flipped to an entry's") {
+      var log = LogBuilder.sound
+      let frame = log.current.bytes.count
+      log.state(commit: 9)
+      log.state(commit: 9)
+      return log.files().flipping(log.lastPath, frame + 9)
+    },
+    LogRecipe("W9", "warning", "a transaction is nested more deeply than we read") {
+      var log = LogBuilder.sound
+      log.entry(data: LogBuilder.deepTransaction)
+      log.state(commit: 10)
       return log.files()
     },
     LogRecipe("W9", "error", "a request does not decode") {

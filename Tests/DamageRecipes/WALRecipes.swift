@@ -50,7 +50,8 @@ package enum WALRecipes {
     },
     LogRecipe("W1", "notice", "a repair left a copy of the old segment") {
       let log = LogBuilder.sound
-      return log.files().merging([log.lastPath + ".broken": [1]]) { $1 }
+      return log.files().merging([log.lastPath + ".broken": log.current.preallocated(to: 16 << 10)])
+      { $1 }
     },
     LogRecipe("W1", "notice", "there is a directory from the failed creation of a log") {
       LogBuilder.sound.files().merging(["member/wal.broken.20240101.000000.000000/0.tmp": []]) {

@@ -33,18 +33,12 @@ struct VerdictTests {
   private func end(_ segment: [UInt8]) -> Int { (segment.lastIndex { $0 != 0 } ?? 0) + 1 }
 
   @Test(arguments: [30, 100, 250])
-  func `a torn tail is never called safe to cut`(byteCount: Int) throws {
+  func `a truncated WAL is never called safe`(byteCount: Int) throws {
     let report = try advised(files { $0.removeLast($0.count - end($0) + byteCount) }, "")
-    let torn = try #require(report.findings.first { $0.problem.id == "W8" }, "\(report.lines)")
-    let last = try #require(report.facts.walLastIndex)
-    #expect(torn.severity == .warning)
-    #expect(torn.repair == .proof)
-    #expect(torn.consequence.contains("writes after entry \(last) may be lost"))
-    #expect(torn.steps.firstAction?.lossText != nil)
-    for start in report.start where start.outcome == .servesAll {
-      let assumed = "no acknowledged write after entry \(last), where the WAL is torn"
-      #expect(start.assumptions.map(\.text).contains(assumed))
-    }
+    let cut = try #require(report.findings.first { $0.problem.id == "W8" }, "\(report.lines)")
+    #expect(cut.problem == .truncated && cut.severity == .error)
+    #expect(cut.steps.firstAction?.lossText != nil)
+    #expect(!report.start.contains { $0.outcome == .servesAll })
   }
 
   @Test func `a log is begun anew after the database, and what that loses is named`() throws {
@@ -175,7 +169,7 @@ struct VerdictTests {
   @Test func `only a torn tail is said to cost nothing after a power cut`() throws {
     let corrupt = try advised(files { $0[end($0) - 300] ^= 1 })
     #expect(corrupt.groups.first?.steps.isEmpty == false)
-    #expect(!corrupt.findings.flatMap(\.steps).flatMap(\.losses).contains { $0.isOfTornTail })
+    #expect(corrupt.findings.flatMap(\.steps).contains { !$0.losses.isEmpty })
   }
 
   @Test func `only a NOSPACE alarm is answered by making space`() throws {

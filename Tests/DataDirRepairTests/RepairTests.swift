@@ -51,7 +51,9 @@ struct RepairTests {
       files[segment]?[end / 2] ^= 1
     case .tornEnd:
       let end = try #require(files[segment]?.lastIndex { $0 != 0 })
-      files[segment]?.removeSubrange((end - 20)...)
+      // The start of a further entry of 1,024 bytes, whose later sectors are zeros.
+      let start: [UInt8] = [0, 4, 0, 0, 0, 0, 0, 0, 8, 2, 0x10, 1, 0x1a, 0xf9, 7, 8]
+      files[segment]?.replaceSubrange(end / 8 * 8 + 8..<end / 8 * 8 + 24, with: start)
     case .changedValue:
       let end = try #require(files[database]?.lastIndex { $0 != 0 })
       files[database]?[end] ^= 1

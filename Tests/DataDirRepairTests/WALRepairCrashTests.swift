@@ -25,8 +25,8 @@ struct WALRepairCrashTests {
     return log
   }()
 
-  /// Returns a log with a torn tail, and the bytes of its last segment.
-  private func tornDisk() -> (disk: InMemoryFileSystem, path: String, bytes: [UInt8]) {
+  /// Returns a truncated log, and the bytes of its last segment.
+  private func cutDisk() -> (disk: InMemoryFileSystem, path: String, bytes: [UInt8]) {
     let path = "demo/" + log.lastPath
     let bytes = Array(log.current.bytes.dropLast(3))
     var files: [String: [UInt8]] = [:]
@@ -49,19 +49,20 @@ struct WALRepairCrashTests {
   }
 
   @Test(arguments: operations, 1...8)
-  func `an interrupted repair in place keeps the old segment under one of two names`(
+  func `an interrupted repair in place keeps the old segment`(
     operation: InMemoryFileSystem.Operation,
     count: Int
   ) throws {
-    let (disk, path, bytes) = tornDisk()
+    let (disk, path, bytes) = cutDisk()
     let plan = try RepairPlan(ofLog: "demo", on: disk)
     try #require(!plan.isRefused, "\(plan.verdict)")
-    let repair = try plan.cut(on: disk)
+    let repair = try plan.repair(on: disk)
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
-    let isDone = Self.isDone { try repair.repairInPlace() }
+    let isDone = Self.isDone { try repair.replaceMember() }
     disk.crash()
-    if isDone { #expect(disk.files[path + ".broken"] == bytes && disk.files[path] != bytes) }
-    #expect([disk.files[path], disk.files[path + ".broken"]].contains(bytes))
+    let (files, old) = (disk.files, path.replacing("/member/", with: "/member.before-repair/"))
+    if isDone { #expect(files[old] == bytes && files[path] != bytes) }
+    #expect(files.values.contains(bytes))
   }
 
   @Test(arguments: operations, 1...8)
@@ -69,17 +70,17 @@ struct WALRepairCrashTests {
     operation: InMemoryFileSystem.Operation,
     count: Int
   ) throws {
-    let (disk, _, _) = tornDisk()
+    let (disk, _, _) = cutDisk()
     let before = disk.files
     let plan = try RepairPlan(ofLog: "demo", on: disk)
     try #require(!plan.isRefused, "\(plan.verdict)")
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
-    let isDone = Self.isDone { try plan.cut(on: disk).write(to: "repaired") }
+    let isDone = Self.isDone { try plan.repair(on: disk).write(to: "repaired") }
     disk.crash()
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
     guard isDone || disk.files.keys.contains(where: { $0.hasPrefix("repaired/") }) else { return }
     let result = try RepairPlan(ofLog: "repaired", on: InMemoryFileSystem(disk.files))
-    #expect(result.report.parts?.wal?.recordCount == plan.report.parts?.wal?.recordCount)
+    #expect(result.report.facts.walLastIndex == log.nextIndex - 1)
     guard case .sound = result.verdict else {
       Issue.record("the new directory is \(result.verdict)")
       return

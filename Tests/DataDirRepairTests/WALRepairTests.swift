@@ -27,7 +27,7 @@ struct WALRepairTests {
   }()
 
   /// All offsets after the head of the last segment.
-  private static let cuts = Self.log.current.frameOffsets[2]..<Self.log.current.bytes.count
+  private static let cuts = Self.log.current.frameOffsets[3]..<Self.log.current.bytes.count
 
   /// The member's database after the first entry, which every recipe's log has.
   private static let database: [UInt8] = {
@@ -49,43 +49,19 @@ struct WALRepairTests {
     return files
   }
 
-  @Test(arguments: cuts)
-  func `after every cut the repair keeps exactly the records before it`(byteCount: Int) throws {
-    let bytes = Self.log.current.bytes
-    let kept = (Self.log.current.frameOffsets + [bytes.count]).last { $0 <= byteCount } ?? 0
-    let disk = disk(cut(byteCount))
-    let before = disk.files
-    let plan = try RepairPlan(ofLog: "/demo", on: disk)
-    try plan.cut(on: disk).write(to: "/repaired")
-    let path = "repaired/" + Self.log.lastPath
-    #expect(disk.files[path] == Array(bytes.prefix(kept)))
-    #expect(disk.files["repaired/member/snap/db.tmp.1"] == [1, 2, 3])
-    #expect(disk.files["repaired/" + Self.log.path(0)] == before["demo/" + Self.log.path(0)])
-    if kept == byteCount {
-      #expect(disk.files[path + ".broken"] == nil)
-    } else {
-      #expect(disk.files[path + ".broken"] == Array(bytes.prefix(byteCount)))
-    }
-    #expect(before.allSatisfy { disk.files[$0.key] == $0.value }, "the source changed")
-    #expect(try RepairPlan(ofLog: "/repaired", on: disk).isSound)
+  @Test func `a repair in place keeps the old segment in the old member`() throws {
+    let files = cut(Self.cuts.upperBound - 3)
+    let disk = disk(files)
+    try RepairPlan(ofLog: "/demo", on: disk).repair(on: disk).replaceMember()
+    let old = "demo/member.before-repair" + Self.log.lastPath.dropFirst("member".count)
+    #expect(try disk.bytes(of: old) == files[Self.log.lastPath])
+    #expect(try RepairPlan(ofLog: "/demo", on: disk).isSound)
   }
 
-  @Test(arguments: cuts)
-  func `a repair in place saves the old segment and then cuts it`(byteCount: Int) throws {
-    let bytes = Self.log.current.bytes
-    let kept = (Self.log.current.frameOffsets + [bytes.count]).last { $0 <= byteCount } ?? 0
-    let disk = disk(cut(byteCount))
-    try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk).repairInPlace()
-    let path = "demo/" + Self.log.lastPath
-    #expect(disk.files[path] == Array(bytes.prefix(kept)))
-    #expect(
-      disk.files[path + ".broken"] == (kept == byteCount ? nil : Array(bytes.prefix(byteCount)))
-    )
-  }
-
-  @Test(arguments: 0..<Self.log.current.frameOffsets[2])
-  func `a segment without its head is never cut`(byteCount: Int) throws {
-    #expect(try RepairPlan(ofLog: "/demo", on: disk(cut(byteCount))).isRefused)
+  @Test(arguments: 0..<Self.log.current.frameOffsets[3])
+  func `a cut in the head of a segment is never without a loss`(byteCount: Int) throws {
+    let plan = try RepairPlan(ofLog: "/demo", on: disk(cut(byteCount)))
+    #expect(plan.losesData && !plan.steps.isEmpty, "\(plan.verdict)")
   }
 
   @Test(arguments: WALRecipes.all.filter { $0.consistentIndex == nil }.sampled(oneIn: 4))
@@ -100,41 +76,48 @@ struct WALRepairTests {
         try Verifier(disk, runner: SerialRunner()).verify(path),
         continuing: &replay,
         others: [],
-        goal: RepairGoal { $0.scope = .log }
+        goal: RepairGoal { $0.keepsRevision = true }
       )
     }
     let plan = try planWithoutReplay("/demo")
     if recipe.severity == "error" {
-      #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
+
       try #require(!plan.isRefused, "\(plan.verdict)")
       // These have neither a snapshot file nor the start of the WAL, so v2 keys may be lost.
       let mayLoseV2Keys = [
         "W1 the only file is a preallocated one", "W2 a bit of an entry's data is flipped",
         "W1 by the names, reading starts after the first entry that follows the snapshot",
       ].contains(recipe.description)
-      #expect(plan.steps.map(\.name) == ["new-log"] + (mayLoseV2Keys ? ["empty-v2-store"] : []))
-      try Repair(plan, on: disk, runner: SerialRunner()).write(to: "/repaired")
-    } else {
-      try plan.cut(on: disk).write(to: "/repaired")
+      let ofLog = plan.steps.map(\.name).filter {
+        !["rebuild-database", "replace-members"].contains($0)
+      }
+      #expect(
+        ofLog == ["new-log"] + (mayLoseV2Keys ? ["empty-v2-store"] : [])
+          || plan.report.logEnd == .cut
+      )
     }
-    #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
-    #expect(try planWithoutReplay("/repaired").isSound)
+    guard recipe.severity == "error" || !plan.isSound else { return }
+    try plan.repair(on: disk).write(to: "/repaired")
+    for (path, bytes) in before { #expect(try disk.bytes(of: path) == bytes) }
+    let result = try planWithoutReplay("/repaired").report
+    #expect(
+      result.start.contains { $0.outcome == .servesAll }
+        && !result.findings.contains { $0.problem.layer == .wal && $0.severity == .error }
+    )
   }
 
   @Test func `existing files are never overwritten`() throws {
-    var files = cut(Self.cuts.upperBound - 3)
-    files[Self.log.lastPath + ".broken"] = [9]
-    let disk = disk(files)
-    let repair = try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk)
+    let disk = disk(cut(Self.cuts.upperBound - 3))
+    disk.set("/repaired/notes", [9])
+    let repair = try RepairPlan(ofLog: "/demo", on: disk).repair(on: disk)
     let before = disk.files
-    #expect(throws: RepairError.self) { try repair.repairInPlace() }
-    #expect(throws: RepairError.self) { try repair.write(to: "/repaired") }
+    #expect(throws: FileError.self) { try repair.write(to: "/repaired") }
     #expect(disk.files == before)
   }
 
   @Test func `nothing is written into the directory that is repaired`() throws {
     let disk = disk(cut(Self.cuts.upperBound - 3))
-    let repair = try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk)
+    let repair = try RepairPlan(ofLog: "/demo", on: disk).repair(on: disk)
     let before = disk.files
     for target in ["/demo", "/demo/x", "/demo/member/wal/x/"] {
       #expect(throws: FileError.self) { try repair.write(to: target) }
@@ -187,8 +170,22 @@ struct RealMemberRepairTests {
     files[last] = Array(whole.prefix(end - 1500))
     let plan = try RepairPlan(ofLog: "demo", on: InMemoryFileSystem(files))
     let applied = try #require(plan.report.facts.consistentIndex)
-    #expect(plan.steps == [.newLog(after: applied, entryCount: 0, from: .own)])
+    #expect(plan.steps == [.newLog(after: applied, entryCount: 0, areOwn: true)])
     #expect(plan.losses.map(\.subject) == [.entriesAfter(applied)])
+  }
+
+  @Test func `a segment from which a torn write is cut keeps its records and its reserve`() throws {
+    var files = try files()
+    let whole = try #require(files[last])
+    let records = whole.prefix((whole.lastIndex { $0 != 0 } ?? 0) / 8 * 8 + 8)
+    // The start of a further entry of 1,024 bytes, whose later sectors are zeros.
+    let torn: [UInt8] = [0, 4, 0, 0, 0, 0, 0, 0, 8, 2, 0x10, 1, 0x1a, 0xf9, 7, 8]
+    files[last] = records + torn + [UInt8](repeating: 0, count: 4096)
+    let disk = InMemoryFileSystem(files)
+    let plan = try RepairPlan(ofLog: "demo", on: disk)
+    #expect(!plan.losesData)
+    try plan.repair(on: disk).write(to: "repaired")
+    #expect(try disk.hasReserve(in: "repaired" + last.dropFirst("demo".count), after: records))
   }
 
   @Test func `damaged segments that a snapshot covers are moved aside`() throws {
@@ -199,21 +196,24 @@ struct RealMemberRepairTests {
     let plan = try RepairPlan(ofLog: "demo", on: disk)
     #expect(plan.steps == [.dropSegments(count: 2, last: String(middle.suffix(37)))])
     #expect(!plan.losesData)
-    try plan.cut(on: disk).write(to: "repaired")
-    try plan.cut(on: disk).repairInPlace()
+    try plan.repair(on: disk).write(to: "repaired")
+    try plan.repair(on: disk).replaceMember()
+    #expect(
+      disk.files["demo/member.before-repair" + middle.dropFirst("demo/member".count)] == damaged
+    )
     for root in ["repaired", "demo"] {
-      let path = root + middle.dropFirst("demo".count)
-      #expect(disk.files[path] == nil)
-      #expect(disk.files[path + ".broken"] == damaged)
+      #expect(try !disk.exists(root + middle.dropFirst("demo".count)))
       #expect(try RepairPlan(ofLog: root, on: disk).isSound)
     }
   }
 
   @Test func `a running server's directory is left alone`() throws {
-    let disk = InMemoryFileSystem(try files())
+    var files = try files()
+    files[middle]?[5000] ^= 1
+    let disk = InMemoryFileSystem(files)
+    let repair = try RepairPlan(ofLog: "demo", on: disk).repair(on: disk)
     let lock = try disk.lock("demo/member/snap/db", .exclusive)
     defer { lock.unlock() }
-    let repair = try RepairPlan(ofLog: "demo", on: disk).cut(on: disk)
     #expect(throws: FileError.self) { try repair.write(to: "repaired") }
   }
 }

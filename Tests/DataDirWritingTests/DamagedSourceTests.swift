@@ -73,7 +73,9 @@ struct DamagedSourceTests {
   private func soundReport(_ damage: Damage) throws -> TargetReport? {
     do {
       let report = try ReplayAudit(disk(damage)).verify(damage.path).report
+      // An entry that cannot be read is a hole.
       return report.count(.error) == 0 && report.parts?.backend?.lastRowRevision != nil
+        && !report.findings.contains { $0.problem == .entryUnread }
         ? report : nil
     } catch is NotEtcd {
       return nil

@@ -86,7 +86,7 @@ struct DatabaseBackupTests {
       damaged[segment]?[offset] ^= 0x10
       let disk = InMemoryFileSystem(damaged)
       let backup = try backup(disk)
-      if backup.log.missing != [] || backup.log.endsInTornWrite { continue }
+      if backup.log.missing != [] { continue }
       _ = try backup.write(to: "backup.db")
       #expect(try content("backup.db", disk) == expected, "byte \(offset)")
     }

@@ -140,7 +140,7 @@ struct ReplacementTests {
     try cluster.run(
       """
       \(cluster.control(3)) snapshot save commit.db && systemctl stop m3 &&
-      { assay repair m3 --alone --in-place --accept-loss; test $? = 1; }
+      { assay repair m3 --alone --in-place --accept-loss --no-bump; test $? = 1; }
       """
     )
     try cluster.put(1...30, value: "later")

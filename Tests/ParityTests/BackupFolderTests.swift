@@ -279,7 +279,10 @@ struct BackupFolderTests {
     try folder.run("rm -r m/member/wal && cp early.db m/member/snap/db")
     try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
     let report = try folder.run("assay verify m backups").output
-    #expect(report.contains("(earlier, revision 7): restore backups/late.db"), "\(report)")
+    #expect(
+      report.contains(/\(earlier, revision 7\)[\s\S]*database of backups\/late.db/),
+      "\(report)"
+    )
     let plan = try folder.run("assay repair m backups --alone --peer-urls m=http://localhost:2380")
     #expect(plan.errors.contains("it goes on to revision 7, so if it is, a restore"), "\(plan)")
   }

@@ -85,7 +85,7 @@ struct BackupReplayTests {
     try server.control("put", "unlogged", "value")
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
-    try folder.cutLog(of: "m", before: "unlogged")
+    try folder.cutLog(of: "m", before: "unlogged", asZeros: true)
     server = try folder.start("m")
     // As Kubernetes writes; the WAL alone does not tell whether that has succeeded.
     let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"

@@ -59,7 +59,7 @@ struct ClusterWithPastTests {
     #expect(try cluster.control(2, "get", "early").hasSuffix("later value\n"))
   }
 
-  @Test func `a torn tail is no loss if the other members have all entries`() throws {
+  @Test func `a truncated WAL is no loss if the other members have all entries`() throws {
     cluster.kill()
     // A snapshot after the torn entry would be further damage.
     try cluster.start(0, 1, 2, options: Self.options + ["--snapshot-count", "100"])
@@ -74,10 +74,10 @@ struct ClusterWithPastTests {
       truncate -s $(grep -abo 'value of torn' 0*.wal | head -n1 | cut -d: -f1) 0*.wal
       """
     )
-    #expect(try folder.verify("m1").output.contains("LOSES"))
+    #expect(try folder.repair("m1").output.hasPrefix("not repaired"))
     let report = try folder.verify("m1", "m2", "m3").output
-    #expect(report.contains("torn tail") && !report.contains("LOSES"), "\(report)")
-    try cluster.run("assay repair m1 --in-place")
+    #expect(report.contains("is truncated") && !report.contains("LOSES"), "\(report)")
+    try cluster.run("assay repair m1 m2 m3 --in-place")
     try cluster.start(0, 1, 2, options: Self.options)
     #expect(try cluster.keys(0).contains("torn"))
   }

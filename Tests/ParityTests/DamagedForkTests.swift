@@ -42,7 +42,7 @@ struct DamagedForkTests {
       try cluster.control(place, "snapshot", "save", folder.path("commit.db"))
     }
     cluster.kill()
-    try cluster.run("assay repair m1 --alone --in-place --accept-loss")
+    try cluster.run("assay repair m1 --alone --in-place --accept-loss --no-bump")
     try cluster.start(0, options: Self.options)
     try cluster.waitForLeader(0)
     for key in names("new", 8) { try cluster.control(0, "put", key, value(key)) }

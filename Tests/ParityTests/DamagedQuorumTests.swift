@@ -60,7 +60,7 @@ struct DamagedQuorumTests {
   }
 
   @Test func `no member gets its own steps while the plan says to start none`() throws {
-    // A length without a record is a torn write, which etcd cuts off by itself.
+    // The WAL of m2 is cut inside a record.
     let log = URL(filePath: scratch.path("m2/member/wal/0000000000000000-0000000000000000.wal"))
     let bytes = try Data(contentsOf: log).prefix(1 << 20)
     let end = try #require(bytes.lastIndex { $0 != 0 }) / 8 * 8 + 8
@@ -69,7 +69,7 @@ struct DamagedQuorumTests {
       "rm -r m3/member/wal && dd if=/dev/zero of=m3/member/snap/db bs=4096 count=2 conv=notrunc"
     )
     let report = try verify("m2 m3")
-    #expect(report.contains("torn tail") && !report.contains("(set -e"), "\(report)")
+    #expect(report.contains("is truncated") && !report.contains("(set -e"), "\(report)")
   }
 
   @Test func `the only member with files is not to be replaced`() throws {

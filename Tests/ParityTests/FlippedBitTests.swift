@@ -68,7 +68,14 @@ struct FlippedBitTests {
       try Data(bytes).write(to: file)
       let report = try Tool.assay("verify", "-v", directory)
       #expect(report.status == 4, "\(name): \(report.output)")
-      let repair = try Tool.assay("repair", directory, "--accept-loss", "--output", directory + "2")
+      let repair = try Tool.assay(
+        "repair",
+        directory,
+        "--accept-loss",
+        "--no-bump",
+        "--output",
+        directory + "2"
+      )
       try #require(repair.status == 1, "\(name): \(repair.output)\(repair.errors)")
       let server = try Peer(release, data: directory + "2", options: Self.quick)
       #expect(try state(of: server) == before, "\(name): \(repair.output)")

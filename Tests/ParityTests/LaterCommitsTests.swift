@@ -88,7 +88,7 @@ struct LaterCommitsTests {
     #expect(summary.hasPrefix("Start m1 and m2"), "\(summary)")
   }
 
-  @Test func `the entries before a torn tail are kept, if no other member has them`() throws {
+  @Test func `the entries before a cut are kept, if no other member has them`() throws {
     // With a wiped member, `m1` is the only sound one.
     try cluster.run("rm -r m2")
     try cluster.start(1, options: Self.options)
@@ -102,10 +102,13 @@ struct LaterCommitsTests {
       rm -r m3/member/snap && cp -a old3/member/snap m3/member
       """
     )
+    #expect(try assay("verify m1 m2 m3").output.contains("LOSES perhaps"))
     let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
-    #expect(try assay("verify m1 m2 m3").output.contains("LOSES writes after entry"))
-    try cluster.carryOut(plan.steps.map(\.command).filter { $0.hasPrefix("assay repair") })
-    try cluster.start(0, 2, options: Self.options)
-    #expect(try cluster.keys(0) == Set(Self.later.prefix(10) + ["first"]))
+    let printed = try #require(plan.summary.firstMatch(of: /`(assay repair m(\d) [^`]*)`/))
+    let place = (Int(printed.2) ?? 0) - 1
+    try cluster.run(printed.1 + " --in-place --accept-loss")
+    try cluster.start(place, options: Self.options)
+    try cluster.waitForLeader(place)
+    #expect(try cluster.keys(place) == Set(Self.later.prefix(10) + ["first"]))
   }
 }

@@ -62,7 +62,7 @@ struct LostCommitTests {
     for place in 0..<3 { try cluster.waitForLeader(place) }
     try cluster.putAndBackUp("lost")
     cluster.kill()
-    try cluster.run("mv m3/member/wal/*.broken .")
+    try cluster.run("mv m3/member/wal/*.broken . && truncate -s 64000000 m3/member/wal/*.wal")
     let later = try verify()
     #expect(later.status == 0, "\(later)")
   }

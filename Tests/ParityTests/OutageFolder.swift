@@ -61,8 +61,8 @@ struct OutageFolder {
     }
   }
 
-  /// Ends the WAL before the record that has a text.
-  func cutLog(of name: String, before text: String) throws {
+  /// Ends the WAL before the record that has a text; with `asZeros`, nothing in it shows that.
+  func cutLog(of name: String, before text: String, asZeros: Bool = false) throws {
     try damageLog(of: name) { bytes in
       let end = try Self.offset(of: text, in: bytes)
       var (start, next) = (0, 0)
@@ -70,7 +70,7 @@ struct OutageFolder {
         let byteCount = (0..<4).reduce(0) { $0 | Int(bytes[next + $1]) << (8 * $1) }
         (start, next) = (next, next + 8 + (byteCount + 7) / 8 * 8)
       }
-      bytes.removeSubrange(start...)
+      bytes.replaceSubrange(start..., with: repeatElement(0, count: asZeros ? 1 << 20 : 0))
     }
   }
 

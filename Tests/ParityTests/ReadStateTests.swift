@@ -104,7 +104,11 @@ struct ReadStateTests {
     #expect(run.status == 4 && run.errors.contains("n/u: its file has the field"), "\(run)")
   }
 
-  @Test func `a later source does not hide a difference, and a torn write is named`() throws {
+  @Test
+  func
+    `a later source does not hide a difference, and a torn write with a commit behind it is named`()
+    throws
+  {
     let folder = try OutageFolder()
     let server = try folder.start("m", options: ["--backend-batch-interval", "1h"])
     for name in ["old", "new"] {
@@ -125,7 +129,7 @@ struct ReadStateTests {
     )
     for verb in ["export m", "kube get cm m", "snap backup m out.db --source new.db"] {
       let run = try folder.run("assay \(verb)")
-      #expect((run.output + run.errors).contains("ends in a torn write"), "\(verb): \(run)")
+      #expect((run.output + run.errors).contains("writes may be missing"), "\(verb): \(run)")
     }
   }
 }

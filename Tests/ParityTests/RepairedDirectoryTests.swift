@@ -32,7 +32,15 @@ struct RepairedDirectoryTests {
     let broken = try scratch.copy(of: Repository.path("Fixtures/" + cut.fixture), as: "broken")
     try shorten(broken, by: cut.byteCount)
     let repaired = scratch.path("repaired")
-    let run = try Tool.assay("wal", "repair", broken, "--output", repaired)
+    let run = try Tool.assay(
+      "wal",
+      "repair",
+      broken,
+      "--output",
+      repaired,
+      "--accept-loss",
+      "--no-bump"
+    )
     try #require(run.status == 1, "\(run.errors)")
 
     let said = try #require(try Fixture.directories().first { $0.name == cut.fixture }?.server)

@@ -82,9 +82,9 @@ struct RolledBackClusterTests {
   }
 
   /// Truncates a member's database, and truncates its WAL before the two histories diverge.
-  private func damageBeforeFork(_ name: String) throws {
+  private func damageBeforeFork(_ name: String, asZeros: Bool = false) throws {
     try folder.run("truncate -s 8192 \(name)/member/snap/db")
-    try folder.cutLog(of: name, before: "shared6-")
+    try folder.cutLog(of: name, before: "shared6-", asZeros: asZeros)
   }
 
   @Test func `members are not repaired from an old copy if a backup may have the current data`()
@@ -104,7 +104,7 @@ struct RolledBackClusterTests {
     // The WALs of the members must reach the index of the backup to contradict it.
     try run("new", count: 8)
     try run("new", count: 8)
-    try damageBeforeFork("m3")
+    try damageBeforeFork("m3", asZeros: true)
     let report = try folder.run("assay verify m1 m2 m3 old.db").output
     let repair = try #require(report.firstMatch(of: /\n  (assay repair m3 [^|\n]*)/), "\(report)")
     try #require(try folder.run(String(repair.1)).status == 1)

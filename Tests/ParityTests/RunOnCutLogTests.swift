@@ -73,6 +73,6 @@ struct RunOnCutLogTests {
     #expect(!report.output.contains("last writes are not in the database"), "\(report)")
     try #require(try folder.repair("m", acceptsLoss: true).status == 1)
     let repaired = try folder.start("new")
-    #expect(try repaired.values() == values && repaired.facts().revision == revision)
+    #expect(try repaired.values() == values && repaired.facts().revision > revision)
   }
 }

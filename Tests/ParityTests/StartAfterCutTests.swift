@@ -65,7 +65,7 @@ struct StartAfterCutTests {
     try folder.run("printf '\\n\(puts)\\n\\n' | ETCDCTL_API=3 \(control) txn")
     try server.control("snapshot", "save", folder.path("after.db"))
     server.kill()
-    try folder.cutLog(of: "m", before: "lost-first")
+    try folder.cutLog(of: "m", before: "lost-first", asZeros: true)
     let old = Array(try Data(contentsOf: URL(filePath: folder.path("old"))))
     try folder.damage("m") { bytes in
       let page = (bytes.firstRange(of: Array("lost-second".utf8))?.lowerBound ?? 0) / 4096 * 4096
@@ -85,7 +85,7 @@ struct StartAfterCutTests {
     let folder = try OutageFolder()
     try loseAllButOverflowPage(in: folder, isInUse: true)
     let plan = try folder.repair("m")
-    #expect(plan.status == 4 && plan.output.contains(/LOSES.*revisions 3 and later/), "\(plan)")
+    #expect(plan.status == 4 && plan.output.contains(/LOSES the changes of revision 3;/), "\(plan)")
     try #require(try folder.repair("m", acceptsLoss: true).status == 1)
     #expect(try folder.start("new").keys() == ["kept"])
   }

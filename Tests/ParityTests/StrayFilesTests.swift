@@ -100,7 +100,7 @@ struct StrayFilesTests {
     let repair = try folder.repair("m", "copy", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
     let server = try folder.start("new")
-    #expect(try server.keys() == Self.keys && server.facts().revision == 4)
+    #expect(try server.keys() == Self.keys && server.facts().revision > 1_000_000_000)
   }
 
   @Test func `an export in the place of the database does not outrank the WAL`() throws {

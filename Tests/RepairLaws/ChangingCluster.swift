@@ -72,7 +72,12 @@ struct ChangingCluster {
 
   private func filesOfMembers() throws -> [String: [UInt8]] {
     try ids.indices.reduce(into: [:]) { found, place in
-      found.merge(try group.disks[place].leftByKill(as: Self.name(place))) { $1 }
+      found.merge(
+        try group.disks[place].leftByKill(
+          as: Self.name(place),
+          fullByteCount: group.options[place].segmentByteCount
+        )
+      ) { $1 }
     }
   }
 

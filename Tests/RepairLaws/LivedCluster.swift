@@ -149,7 +149,12 @@ struct LivedCluster {
 
   private func filesOfMembers() throws -> [String: [UInt8]] {
     try (0..<memberCount).reduce(into: [:]) { found, place in
-      found.merge(try group.disks[place].leftByKill(as: "m\(place + 1)")) { $1 }
+      found.merge(
+        try group.disks[place].leftByKill(
+          as: "m\(place + 1)",
+          fullByteCount: group.options[place].segmentByteCount
+        )
+      ) { $1 }
     }
   }
 
@@ -276,7 +281,10 @@ struct LivedCluster {
     _ count: Int
   ) throws {
     keep(
-      try group.disks[place].leftByKill(as: path),
+      try group.disks[place].leftByKill(
+        as: path,
+        fullByteCount: group.options[place].segmentByteCount
+      ),
       Source(path: path, relation: relation, count: count)
     )
   }

@@ -290,8 +290,9 @@ struct Oracle {
     let revision = write.revision + (write.items.contains { $0.bucket == .key } ? 0 : 1)
     switch loss.subject {
     case .revisions, .unreadableRows: return doubts(loss, revision: revision)
-    case .entries(let range), .cutEntries(let range, _): return range.contains(write.index)
-    case .entriesAfter(let index): return write.index > index
+    case .entries(let range), .cutEntries(let range, _), .skippedEntries(let range):
+      return range.contains(write.index)
+    case .entriesAfter(let index), .truncatedWrites(let index): return write.index > index
     case .writesOfOthers, .unusedSource: return write.index > traces.entries.max() ?? 0
     case _: return false
     }

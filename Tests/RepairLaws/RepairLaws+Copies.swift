@@ -47,7 +47,7 @@ extension RepairLaws {
   private static func export(_ disk: InMemoryFileSystem) throws -> [KeyValue]? {
     let history = try ClusterHistory("m1", in: disk)
     let keys = try ExportQuery(history, .all, at: .end).run()
-    guard keys.damage.isEmpty, try !history.endsInTornWrite() else { return nil }
+    guard keys.damage.isEmpty else { return nil }
     return try keys.keys.map(keys.pair)
   }
 
@@ -56,7 +56,7 @@ extension RepairLaws {
     let source = try CheckedDatabase("m1", on: disk, runner: SerialRunner())
     defer { source.close() }
     let backup = try DatabaseBackup(of: source, on: disk, runner: SerialRunner())
-    guard backup.log.missing.isEmpty, !backup.log.endsInTornWrite else { return nil }
+    guard backup.log.missing.isEmpty else { return nil }
     _ = try backup.write(to: "new.db")
     let keys = try ExportedKeys(ofDatabase: "new.db", .all, in: disk, progress: SilentProgress())
     return try keys.keys.map(keys.pair)

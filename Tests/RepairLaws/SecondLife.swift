@@ -36,7 +36,14 @@ struct SecondLife {
   /// `mod_revision`, and a compaction is likely.
   init?(on files: inout DamagedFiles, isAPIServer: Bool = false, _ choices: Choices) throws {
     (self.choices, self.isAPIServer) = (choices, isAPIServer)
-    let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))
+    var padded = LedgerServer.padded(files.files, "m1/")
+    // The zeros of the first life were few, and those of etcd would last.
+    if let last = padded.keys.filter({ $0.hasSuffix(".wal") }).max(),
+      padded[last]?.suffix(8).allSatisfy({ $0 == 0 }) == true
+    {
+      padded[last]? += [UInt8](repeating: 0, count: 1 << 17)
+    }
+    let disk = InMemoryFileSystem(padded)
     let cluster = try InitialCluster(parsing: "m1=http://m1:2380")
     let start = Result {
       try LoneMember(in: disk, "") { options in

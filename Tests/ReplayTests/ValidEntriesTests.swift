@@ -14,7 +14,7 @@ private struct RandomLog {
     case entry(index: UInt64, term: UInt64)
     case commit(UInt64)
     case snapshot(UInt64)
-    /// A record that does not match its checksum.
+    /// An entry that does not match its checksum.
     case damage
   }
 
@@ -115,7 +115,7 @@ private struct RandomLog {
       // Here snapshots are of the member's own log, if that has the entry.
       case .snapshot(let index): log.append(snapshot: index, term: terms[index] ?? 1)
       case .damage:
-        log.append(state: HardState(term: 9, vote: 7, commit: 1))
+        log.append(1, term: 9)
         damaged.append(log.encoder.frameOffsets.last ?? 0)
       }
     }

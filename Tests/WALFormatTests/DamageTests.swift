@@ -26,13 +26,14 @@ struct DamageTests {
     #expect(found == length)
     #expect(read.contains(.skipped(victim)))
     #expect(records(read).count == log.first.frameOffsets.count - 1)
-    #expect(records(read).filter { $0.crcState == .reseeded }.map(\.offset) == [victim.upperBound])
+    // The checksum in the skipped record is intact, so the next one can be tested.
+    #expect(!records(read).contains { $0.crcState == .reseeded })
   }
 
   @Test func `a record larger than any is refused without reading it`() {
     var decoder = RecordDecoder(fileByteCount: 1 << 40, seed: 0)
     let header = FrameHeader(recordByteCount: 1 << 36)
-    let bytes = (0..<8).map { UInt8(truncatingIfNeeded: header.word >> (8 * $0)) }
+    let bytes = (0..<32).map { UInt8(truncatingIfNeeded: header.word >> (8 * $0)) }
     let step = unsafe decoder.next(in: bytes.span.bytes, at: 0)
     guard case .damage(let damage) = step else {
       Issue.record("expected damage, found \(step)")

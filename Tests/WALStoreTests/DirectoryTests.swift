@@ -24,7 +24,14 @@ struct DirectoryTests {
     _ files: InMemoryFileSystem,
     from severity: Severity = .warning
   ) throws -> [String] {
-    let report = try Verifier(files, runner: SerialRunner()).verify("")
+    // A full segment is told from a truncated one by etcd's size, and these are smaller.
+    var all = files.files
+    let last = all.keys.filter { $0.hasSuffix(".wal") }.max()
+    for (path, bytes) in all where path == last || path.hasSuffix(".wal.broken") {
+      guard bytes.count >= WrittenMember.options.segmentByteCount else { continue }
+      all[path] = bytes + [UInt8](repeating: 0, count: 8192)
+    }
+    let report = try Verifier(InMemoryFileSystem(all), runner: SerialRunner()).verify("")
     let findings = report.findings.filter { $0.severity >= severity }
     let starts = report.start.filter { start in
       start.minor != "3.4" && start.release != "3.5.5 to 3.5.6" && start.outcome != .servesAll

@@ -41,13 +41,14 @@ extension Command {
       OTHER names directories of other members, backups, or folders of them. They prove what a
       damaged WAL has held, and give rows or a whole database.
       Each counts only as far as its rows and entries show that it is of the history
-      of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its WAL.
+      of PATH. Any WAL of that history, or a segment from lost+found, fills the holes of its WAL.
       A file of `assay digest` shows which values have changed, and which writes are lost.
       Of a sound member at ssh://[USER@]HOST/PATH, only the rows that are needed are fetched.
 
-      Where something must be lost, the plan shows two results. The first keeps the most data, and
-      may mix times. --consistent writes the second: the newest state that the cluster really
-      had. Its revision goes forward by a billion, so that clients with a cache notice.
+      If acknowledged writes may be lost, the revision goes forward by a billion, so that clients
+      with a cache notice; --no-bump keeps it. If the result that keeps the most data may mix
+      times, the plan also shows the newest state that the cluster really had. --consistent
+      writes that one.
 
       --keep is for a database that has another history than the WAL, as after a copy of `db`.
       The result has the keys of only that part, and the loss lists those of the other one.
@@ -57,8 +58,7 @@ extension Command {
       and starts with its usual flags. Then add new members one by one.
 
       --revision, --index and --before-delete take the only member of a cluster back to an
-      earlier state, also from behind a compaction. Its revision goes forward by a billion, so
-      that clients with a cache notice. The later writes are the loss.
+      earlier state, also from behind a compaction. The later writes are the loss.
 
       --peer-urls is for members whose hosts have moved, so that they do not find each other.
       Stop all members, repair each with the same --peer-urls, then start them. While a
@@ -72,7 +72,9 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone, keep, .clauses]
+    options: [
+      outputDirectory, inPlace, .acceptRepairLoss, .noBump, consistent, alone, keep, .clauses,
+    ]
       + Option.moments
       + [peerURLs, .logDirectory, .deployment, .unit, .writeOut] + Option.hosts,
     examples: [
@@ -130,6 +132,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   (options.goesOnAlone, options.isConsistent) = (arguments.has(alone), arguments.has(consistent))
   options.keptHistory = arguments.text(keep).map { $0 == "wal" ? .wal : .database }
   options.peerURLs = try movedMembers(arguments)
+  options.keepsRevision = arguments.has(.noBump)
   if arguments.has(inPlace), let place = given.first.flatMap(RemotePath.init),
     options.deployment ?? options.unit == nil
   {

@@ -13,6 +13,11 @@ internal import Unpacking
 extension Option {
   /// `--accept-loss` of the verbs that repair.
   static let acceptRepairLoss = Option.flag("accept-loss", "write it although data may be lost")
+  /// `--no-bump` of the verbs that go back to an earlier state.
+  static let noBump = Option.flag(
+    "no-bump",
+    "keep the revision, although clients may have seen later ones"
+  )
   /// `-v` of these verbs.
   static let clauses = Option.flag("verbose", shorthand: "v", "also list the clauses of the proof")
 }
@@ -28,9 +33,6 @@ struct RepairRun {
   private let isJSON: Bool
   private let isVerbose: Bool
   private let output: Output
-  /// Carries the plan out instead, if old segments are to stay as `NAME.broken`.
-  var cut: LogCut?
-
   init(
     _ repair: PlannedRepair,
     _ command: ShellCommand,
@@ -71,7 +73,7 @@ struct RepairRun {
 
   /// Returns the path that was written; nil for none.
   private func carryOut() throws -> String? {
-    guard repair.outcome == .possible || cut != nil && target != nil else { return nil }
+    guard repair.outcome == .possible else { return nil }
     if repair.plan.mustMatchOthers {
       tell("do the same to all members before you start one, or they do not find each other")
     }
@@ -91,11 +93,7 @@ struct RepairRun {
       return nil
     }
     if let target {
-      if let cut {
-        try cut.write(to: target)
-      } else {
-        try repair.write(to: target, acceptsLoss: true)
-      }
+      try repair.write(to: target, acceptsLoss: true)
       let restore = ShellCommand.restore(target, to: "DIR").adding(["--accept-loss"])
       let use =
         repair.plan.report.kind == .dataDir
@@ -119,18 +117,13 @@ struct RepairRun {
     {
       tell("write a new digest under another name: the old one goes on showing the lost writes")
     }
-    if cut != nil, repair.outcome == .possible { tell("the old segments are kept as NAME.broken") }
     return target ?? repair.plan.path
   }
 
   private func repairInPlace() throws {
-    var after = clientLines
-    if let cut {
-      try cut.repairInPlace()
-    } else {
-      let member = try repair.replaceMember(acceptsLoss: true)
-      after += repair.quorumLines + member.lines
-    }
+    let member = try repair.replaceMember(acceptsLoss: true)
+    let after = clientLines + repair.quorumLines + member.lines
+
     for line in ["repaired in place, synced and verified; \(startAdvice)"] + after { tell(line) }
   }
 

@@ -18,7 +18,7 @@ spec:
           automountServiceAccountToken: false
           containers:
             - name: assay
-              image: registry.example/assay:0.3.0
+              image: registry.example/assay:0.4.0
               # --redact keeps the names of keys out of the pod's log.
               command: [assay, verify, --redact, --max-age, 26h, /backups]
               resources:

@@ -14,7 +14,7 @@ spec:
       securityContext: {runAsUser: 1001, runAsGroup: 1001}
       containers:
         - name: assay
-          image: registry.example/assay:0.3.0
+          image: registry.example/assay:0.4.0
           command: [assay, verify, /bitnami/etcd/data]
           volumeMounts:
             - {name: data, mountPath: /bitnami/etcd}

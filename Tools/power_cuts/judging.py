@@ -141,7 +141,10 @@ class Trial:
         if served is not None and grade == "earlier" and not moments_of(served, self.writes, with_leases=False):
             self.faults.append("never existed: the result that is graded earlier")
         is_offered = served is not None and self.judge_most_data(served, plan["losses"])
-        return self.judge_consistent(plan["consistent"], work / "consistent") if "consistent" in plan else is_offered
+        if "consistent" in plan:
+            return self.judge_consistent(plan["consistent"], work / "consistent")
+        # A second result with the same keys is not shown.
+        return is_offered or (served is not None and bool(plan["losses"]) and self.judge_age(served))
 
     def judge_most_data(self, served: State, losses: list[Any]) -> bool:
         """Returns whether the result is whole, and says so."""
@@ -193,6 +196,15 @@ class Trial:
             self.faults.append(f"unnamed: {len(unnamed)} in {name}, such as {', '.join(unnamed[:2])}")
         return counts
 
+    def judge_age(self, served: State) -> bool:
+        """Returns whether a state has existed; it must be the last one that a whole log proves."""
+        moments = moments_of(served, self.writes, with_leases=False)
+        # Nothing may show that the last whole entry was committed.
+        if moments and self.life.age == "young" and moments[-1] < self.traces.whole_count - 1:
+            self.faults.append(f"too old: {self.place(moments[-1])} is offered, "
+                               f"and the log is whole up to {self.place(self.traces.whole_count)}")
+        return bool(moments)
+
     def judge_consistent(self, offer: Any, result: Path) -> bool:
         plan = self.repair(self.data, "--consistent", "--output", result, "--accept-loss")
         if not result.exists():
@@ -213,10 +225,7 @@ class Trial:
             return False
         if offer["revision"] not in [self.writes[count - 1].revision if count else 1 for count in moments]:
             self.faults.append(f"other state: revision {offer['revision']} is offered, {self.place(moments[-1])} served")
-        # Nothing may show that the last whole entry was committed.
-        if self.life.age == "young" and moments[-1] < self.traces.whole_count - 1:
-            self.faults.append(f"too old: {self.place(moments[-1])} is offered, "
-                               f"and the log is whole up to {self.place(self.traces.whole_count)}")
+        self.judge_age(served)
         self.judge_losses(served, offer["losses"], "the consistent result")
         return True
 

@@ -61,6 +61,7 @@ extension Assay {
         mayLackLog: member.isLogOfDeployment,
         goal: goal
       )
+      goal.keepsRevision = false
       if !goal.options.isEmpty, repair.plan.report.kind != .dataDir {
         throw AssayError.needsDirectory
       }
@@ -119,7 +120,7 @@ extension Assay {
           // A damaged remote source is read in full here, to find its usable parts.
           return remote.verdict == .errors ? try check() : remote
         }
-      if plan.keepsHealthyMember, !goal.goesOnAlone, goal.scope == .everything,
+      if plan.keepsHealthyMember, !goal.goesOnAlone,
         let refusal = try objection(to: plan, on: view)
       {
         plan.verdict = .refused(refusal)

@@ -36,8 +36,8 @@ public struct Loss: Equatable, Sendable {
     (text, keys) = (loss.text, loss.isOfKeys ? loss.keys : [])
     switch loss.subject {
     case .revisions(let ranges, _), .unreadableRows(let ranges): revisions = ranges
-    case .entries(let range), .cutEntries(let range, _): indexes = range
-    case .entriesAfter(let index), .tornWrites(let index):
+    case .entries(let range), .cutEntries(let range, _), .skippedEntries(let range): indexes = range
+    case .entriesAfter(let index), .truncatedWrites(let index):
       indexes = min(index, .max - 1) + 1 ... .max
     case _: break
     }

@@ -93,16 +93,9 @@ extension PlannedRepair {
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
-    guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
+    guard let consistent = plan.consistent, !plan.goal.isConsistent else { return [] }
     if case .sound = plan.verdict { return [] }
-    // The first result is that state too, once etcd has applied the later entries.
-    if case .repair(_, let promise) = plan.verdict,
-      plan.losses.allSatisfy({ $0.isOfEntries || consistent.losses.contains($0) }),
-      promise.revision == consistent.revision
-        || promise.revision < consistent.revision && promise.lastIndex > promise.consistentIndex
-    {
-      return []
-    }
+
     let verb = consistent.grade == .unproven ? "probably had" : "had"
     return [
       "or, with --consistent: the state that the cluster \(verb) at revision \(consistent.revision)",
@@ -201,14 +194,14 @@ extension DataLoss {
     writer.field("kind", kind.rawValue)
     writer.field("text", text)
     switch subject {
-    case .entries(let range):
+    case .entries(let range), .skippedEntries(let range):
       writer.field("firstIndex", range.lowerBound)
       writer.field("lastIndex", range.upperBound)
     case .cutEntries(let range, let path):
       writer.field("firstIndex", range.lowerBound)
       writer.field("lastIndex", range.upperBound)
       writer.field("source", path)
-    case .entriesAfter(let index):
+    case .entriesAfter(let index), .truncatedWrites(let index):
       writer.field("firstIndex", index + 1)
     case .revisions(let ranges, _), .unreadableRows(let ranges):
       writer.objects("revisions", ranges) { writer, range in
@@ -221,7 +214,7 @@ extension DataLoss {
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
-    case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup,
+    case .v2Keys, .writesOfOthers, .mixedTimes, .unloggedRows, .history, .backup,
       .told, .leasesOfKeys:
       break
     }

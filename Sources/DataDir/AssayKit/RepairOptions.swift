@@ -34,6 +34,8 @@ public struct RepairOptions: Sendable {
   public var goesOnAlone = false
   /// Whether only a state that the cluster really had will do, if something must be lost.
   public var isConsistent = false
+  /// Whether the revision stays as it is, although clients may have seen lost ones.
+  public var keepsRevision = false
   /// The state to go back to, which loses the later writes; nil for the newest.
   public var point: Point?
   /// The part whose history stays if the two differ; nil lets the repair choose.
@@ -56,6 +58,7 @@ public struct RepairOptions: Sendable {
       (goal.goesOnAlone, goal.isConsistent, goal.moment) = (
         goesOnAlone, isConsistent, LogMoment(point)
       )
+      goal.keepsRevision = keepsRevision
       goal.keptHistory = keptHistory.map { $0 == .wal ? .wal : .database }
       if case .revision(...0) = point { throw AssayError(description: "a revision is at least 1") }
       guard point == nil || !isConsistent else {

@@ -7,34 +7,16 @@ internal import Histories
 internal import WALFormat
 
 extension TargetReport {
-  /// W1: adds a full last segment, unless a running server has begun the next one since.
-  mutating func addFullLastSegment(on files: any FileSystem) throws(FileError) {
-    guard let part = parts?.layout.wal, let wal = parts?.wal, wal.endsWithFullSegment,
-      let last = wal.segments.last,
-      try WALDirectory(fileSystem: files, path: part.path).segments.last?.name.sequence
-        == last.sequence
-    else { return }
-    let file = (part.name.isEmpty ? "" : part.name + "/") + last.name
-    add([
-      Finding(
-        .lastSegmentFull,
-        at: Place(file: file, index: wal.lastIndex),
-        observed: "\(grouped(last.validByteCount)) bytes of records",
-        expected: "a later segment"
-      )
-    ])
-  }
-
-  /// W1: adds the `.broken` files with committed entries that the WAL lacks.
+  /// W1: adds the files beside the segments with committed entries that the WAL lacks.
   mutating func addEntriesCutOff(on files: any FileSystem) {
     guard let part = parts?.layout.wal, let wal = parts?.wal else { return }
-    for name in wal.brokenNames {
+    for name in wal.strayNames {
       var cut: CutEntries?
       do throws(FileError) {
         cut = try CutEntries.read(part.path + "/" + name, beside: wal, on: files)
       } catch {
         // etcd does not read this file, so it need not be readable.
-        addUnproven("whether a `.broken` file has committed entries: \(error) (W1)")
+        addUnproven("whether a file beside the segments has committed entries: \(error) (W1)")
       }
       guard let cut else { continue }
       let (first, last) = (cut.indexes.lowerBound, cut.indexes.upperBound)
@@ -45,7 +27,9 @@ extension TargetReport {
           at: Place(file: (part.name.isEmpty ? "" : part.name + "/") + name, index: last),
           observed: "committed entries up to \(last)",
           expected: "the same entries in the WAL",
-          consequence: "etcd took damage for a torn write, so the writes of "
+          consequence: (LogFileKind(name) == .broken
+            ? "etcd took damage for a torn write" : "etcd ignores this file")
+            + ", so the writes of "
             + DataLoss.text(ofEntries: cut.indexes) + " may be lost"
             + (cut.lastWrites.isEmpty ? "" : ", to at least \(keys)")
             + "; `assay wal dump --index \(first)..` of this file shows those that can be read"

@@ -54,7 +54,7 @@ extension DirectoryParts {
     guard let wal, !wal.segments.isEmpty else {
       return layout.kind == .dataDir && hasTornFirstPages
     }
-    guard wal.isWhole, !wal.end.isCorrupt, wal.segments.count == 1,
+    guard wal.isWhole, !wal.tail.isCorrupt, wal.segments.count == 1,
       wal.segments[0].sequence == 0, wal.hardState?.term ?? 0 <= 1, wal.hardState?.vote ?? 0 == 0,
       wal.hardState?.commit ?? 0 == 0, wal.lastIndex.flatMap(wal.term(at:)) ?? 1 == 1
     else { return false }

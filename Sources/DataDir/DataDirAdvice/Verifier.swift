@@ -33,8 +33,9 @@ package struct Verifier<Runner: WorkRunner> {
   ) throws -> TargetReport {
     var report = try check.run(path, walDirectory: walDirectory, follower: follower)
     report.addEntriesCutOff(on: fileSystem)
-    try report.addFullLastSegment(on: fileSystem)
+    Truncation.add(to: &report)
     try report.addPutOnMissingLease(on: fileSystem)
+    if follower == nil { Truncation.explainDifferences(in: &report) }
     report.forecastStart()
     let isReplayable = report.isReplayable
     report.revise { if $0.problem == .missingBucket { $0.isInLog = isReplayable } }

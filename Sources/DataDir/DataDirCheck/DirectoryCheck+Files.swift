@@ -55,25 +55,10 @@ extension DirectoryCheck {
     }
     let place = Place(file: part.name)
     guard database.looksLikeBolt else {
-      let head = try database.file.bytes(at: 0, byteCount: ActualFormat.headByteCount)
-      guard let actual = ActualFormat(head: head, name: part.path) else { return [] }
-      var finding = Finding(
-        .otherFormat,
-        at: place,
-        observed: actual.description,
-        expected: "a bolt database"
-      )
-      if let command = try actual.command(for: part.path, on: fileSystem),
-        let remedy = actual.remedy
-      {
-        finding.steps = [RecoveryStep(command, .recoverOriginal(how: remedy.advice))]
-        if kind == .dataDir, remedy.writesFile {
-          let original = try ActualFormat.freeName(for: part.path, on: fileSystem)
-          finding.steps += RecoveryStep.placing(original, at: part.path)
-        }
-      }
-      return [finding]
+      let finding = try otherFormat(.otherFormat, at: part, isInDirectory: kind == .dataDir)
+      return [finding].compactMap { $0 }
     }
+
     guard case .other(let buckets, let program) = try owner(of: database, at: part.path) else {
       return []
     }
@@ -177,5 +162,47 @@ extension SnapFileReport {
   fileprivate var summaryLine: String {
     guard let metadata else { return "\(grouped(byteCount)) bytes that do not decode" }
     return "index \(metadata.index), term \(metadata.term), \(grouped(byteCount)) bytes"
+  }
+}
+
+extension DirectoryCheck {
+  /// D7: reports the segments that are another kind of file, such as a pointer of Git LFS.
+  func findings(aboutSegmentsOf wal: WALReport, at folder: DataDirLayout.Part) throws(FileError)
+    -> [Finding]
+  {
+    var findings: [Finding] = []
+    for segment in wal.segments where segment.recordCount == 0 {
+      var part = folder
+      part.name = wal.path(of: segment)
+      part.path += "/" + segment.name
+      findings += [try otherFormat(.segmentOfOtherFormat, at: part, isInDirectory: true)].compactMap
+      { $0 }
+    }
+    return findings
+  }
+
+  /// Says what a file really is, and how to get the original; nil if it is nothing that is known.
+  private func otherFormat(_ problem: Problem, at part: DataDirLayout.Part, isInDirectory: Bool)
+    throws(FileError) -> Finding?
+  {
+    let head = try fileSystem.open(part.path).bytes(at: 0, byteCount: ActualFormat.headByteCount)
+    guard let actual = ActualFormat(head: head, name: part.path) else { return nil }
+    var finding = Finding(
+      problem,
+      at: Place(file: part.name),
+      observed: actual.description,
+      expected: problem == .otherFormat ? "a bolt database" : "a segment of a WAL",
+      consequence: problem == .otherFormat
+        ? nil : "it is \(actual.description); \(problem.consequence)"
+    )
+    if let command = try actual.command(for: part.path, on: fileSystem), let remedy = actual.remedy
+    {
+      finding.steps = [RecoveryStep(command, .recoverOriginal(how: remedy.advice))]
+      if isInDirectory, remedy.writesFile {
+        let original = try ActualFormat.freeName(for: part.path, on: fileSystem)
+        finding.steps += RecoveryStep.placing(original, at: part.path)
+      }
+    }
+    return finding
   }
 }

@@ -178,7 +178,9 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       return nil
     }
     let wal = try scan.run(runner: runner, follower: follower, progress: progress)
-    report.add(wal.findings)
+    let foreign = try findings(aboutSegmentsOf: wal, at: part)
+    let files = foreign.map(\.place.file)
+    report.add(foreign + wal.findings.filter { !files.contains($0.place.file) })
     if layout.kind == .walDir { report.add([wal.segmentFinding()].compactMap { $0 }) }
     report.covered.byteCount += wal.byteCount
     report.covered.readByteCount += wal.byteCount

@@ -108,7 +108,7 @@ struct Comparison {
   /// The standing of each directory in the cluster.
   var grouping: ClusterGrouping
   /// The cluster's logs, by position.
-  var logs: [Int: ComparedLog] = [:]
+  var logs: [Int: HashedLog] = [:]
   /// Why a directory must not be used although its own report may be clean, by position.
   var faults: [Int: String] = [:]
   /// Positions of the members that were restored or wiped while others kept their WAL.

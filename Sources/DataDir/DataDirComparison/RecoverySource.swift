@@ -1,8 +1,10 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 package import Findings
 internal import Histories
+internal import SchemaFormat
 
 /// What a recovery from one directory keeps and loses.
 package struct RecoverySource: Equatable, Sendable {
@@ -100,15 +102,18 @@ extension Comparison {
     let committed = max(committedIndex, backupIndex)
     let trusted = positions.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
-    // Entries behind damage cannot be kept, but a client may have been told of them.
-    let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
-      .filter { $0 < WALReport.indexBound }
+    let log = try ClusterLog(positions.compactMap { try LogFacts(members[$0].reader) })
+    // A client may have been told of the entries behind damage, too.
+    let hidden = trusted.filter { $0.log?.isWhole == false }.compactMap {
+      $0.wal(in: log)?.lastIndex
+    }
+    .filter { $0 < WALReport.indexBound }
     let received = trusted.flatMap(\.parts.unusedDatabases).map(\.index)
     report.snapshotIndex = trusted.map(\.snapshotIndex).max() ?? 0
     let saved = received.filter { $0 < WALReport.indexBound }
     let stored = grouping.positions.map { members[$0].committedIndex } + [backupIndex]
     let known = (stored + hidden + saved).reduce(newest?.index ?? 0, max)
-    try checkLaterCommits(after: known, in: trusted)
+    try checkLaterCommits(after: known, in: trusted, log)
     let last = report.laterMembers.map(\.index).reduce(
       max(known, committed, report.snapshotIndex),
       max
@@ -117,7 +122,7 @@ extension Comparison {
     let voters = positions.filter { standings[$0] == .voter }
     let applied = try trusted.filter { try $0.log == nil && $0.isIndexed(like: logs) }
     let shown = applied.map(\.appliedIndex) + report.laterMembers.map(\.index)
-    let isEndUnknown = mayHaveLostEnd(voters, commit: shown.reduce(committed, max))
+    let isEndUnknown = mayHaveLostEnd(voters, in: log, commit: shown.reduce(committed, max))
     let sources = try positions.map { position in
       var source = RecoverySource(
         members[position],
@@ -144,14 +149,21 @@ extension Comparison {
   }
 
   /// Whether a quorum of the voters may have had entries after all that the files show.
-  private func mayHaveLostEnd(_ voters: [Int], commit: UInt64) -> Bool {
-    let count = grouping.roster.voters.count
-    let whole = voters.filter {
-      members[$0].reader.report?.mayLackEnd == false && !replacedLogs.contains($0)
+  private func mayHaveLostEnd(_ voters: [Int], in log: ClusterLog, commit: UInt64) -> Bool {
+    let known = voters.compactMap { position -> KnownEnds.Member? in
+      let member = members[position]
+      guard let wal = member.wal(in: log), wal.end.isKnown, !replacedLogs.contains(position),
+        member.reader.report?.marks(isAlone: false).contains(where: { $0 > wal.lastIndex }) != true
+      else { return nil }
+      return KnownEnds.Member(id: member.identity?.nodeID, lastIndex: wal.lastIndex)
     }
-    guard count - whole.count <= count / 2 else { return whole.count < voters.count }
-    // Every quorum has one of these WALs. If all lack a committed entry, one was rolled back.
-    return !members.contains(where: \.isRunning) && whole.allSatisfy { lastIndex(of: $0) < commit }
+    let ids = grouping.roster.voters.map(\.id)
+    guard KnownEnds(known).meetEveryQuorum(of: ids, commit: 0) else {
+      return known.count < voters.count
+    }
+    // Running members are read one after the other, so the first ones seem to be old copies.
+    return !members.contains(where: \.isRunning)
+      && !KnownEnds(known).meetEveryQuorum(of: ids, commit: commit)
   }
 }
 
@@ -195,6 +207,10 @@ extension RecoverySource {
 }
 
 extension ComparedMember {
+  /// Returns its WAL, with what those of the other members prove of it.
+  fileprivate func wal(in log: ClusterLog) -> LogFacts? {
+    log.wal(at: parts.layout.wal?.path ?? path)
+  }
   /// The revision at which it has another row than these members; nil if any of them may agree.
   fileprivate func forkRevision(from logs: [ComparedMember]) throws -> Int64? {
     let forks = try logs.compactMap { member -> Int64? in

@@ -12,6 +12,8 @@ package struct Impact: Equatable, Sendable {
     case otherHistory
     /// The log is missing, damaged, torn, or shorter than other parts say.
     case noLog, log, tornLog, shortLog
+    /// The file of the log was cut; in the second case, etcd has run on it since.
+    case truncatedLog, resumedLog
     /// A snapshot file or the backup is damaged.
     case snapshot, backup
     /// The cluster refuses writes, because its database has reached the quota.
@@ -26,8 +28,6 @@ package struct Impact: Equatable, Sendable {
     case mended, mayLose, loses
     /// A repair keeps what can be read, and no file shows what else there was.
     case mayLoseAnyKey
-    /// A repair cuts off a torn tail, which loses nothing unless something else has cut the log.
-    case mendedAfterPowerCut
     /// The other members have everything.
     case replaced
   }
@@ -58,7 +58,6 @@ package struct Impact: Equatable, Sendable {
     case .replaced: return "\(harm.text); the other members can replace this one"
     case .mayLoseAnyKey:
       return "\(harm.text); a repair may lose any key, also one that no file shows"
-    case .mendedAfterPowerCut: return "\(harm.text); after a power cut, a repair loses nothing"
     case .mended where keyCount == 0: return "\(harm.text); a repair loses nothing"
     case .mended: return "\(harm.text); \(harm.verb) \(keys); a repair loses nothing"
     case .mayLose, .loses:
@@ -82,6 +81,8 @@ extension Impact.Harm {
     case .noLog: "the WAL is missing"
     case .log: "the WAL is damaged"
     case .tornLog: "the last write to the WAL is incomplete"
+    case .truncatedLog: Problem.truncated.title
+    case .resumedLog: Problem.ranOnTruncatedLog.title
     case .shortLog: "the end of the WAL is missing"
     case .snapshot: "a snapshot file is damaged or missing"
     case .backup: "the backup is damaged or incomplete"

@@ -155,8 +155,6 @@ package enum StartAssumption: Equatable, Sendable {
   case runningCluster
   /// The disk, which is full now, has free space again.
   case freeSpace
-  /// The torn tail of the log had no acknowledged write.
-  case harmlessTear(after: UInt64)
   /// Any other case, read from a digest as text.
   case told(String)
 
@@ -173,8 +171,6 @@ package enum StartAssumption: Equatable, Sendable {
     case .skippedV2Check: "--v2-deprecation write-only-skip-check"
     case .runningCluster: "the other members running"
     case .freeSpace: "more free space on its disk"
-    case .harmlessTear(let index):
-      "no acknowledged write after entry \(index), where the WAL is torn"
     }
   }
 }

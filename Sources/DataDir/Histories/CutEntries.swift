@@ -56,7 +56,7 @@ package struct CutEntries {
       return other.term == own.term && other.hash != own.hash
     }?.index
     // Damage may hide these entries in the WAL itself.
-    guard fork != nil || isReplaced ?? (!wal.end.isCorrupt && wal.entries.laterIndexes == nil)
+    guard fork != nil || isReplaced ?? (!wal.tail.isCorrupt && wal.entries.laterIndexes == nil)
     else { return nil }
     let shared = log.entries.last { $0.index < fork ?? commit && wal.term(at: $0.index) == $0.term }
     let first = max(shared.map { $0.index + 1 } ?? log.entries.first?.index ?? commit, start)
@@ -107,7 +107,7 @@ extension SourceReader {
     guard report?.origin?.isConnected != false, let own = report?.parts?.wal,
       let folder = layout.wal?.path
     else { return [] }
-    var found = own.brokenNames.compactMap { name in
+    var found = own.strayNames.compactMap { name in
       do throws(FileError) {
         return try CutEntries.read(folder + "/" + name, beside: wal, with: others, on: fileSystem)
       } catch { return nil }

@@ -27,6 +27,10 @@ package struct HashedLog: Sendable {
   var beforeDamage: [(indexes: Range<UInt64>, term: UInt64)] = []
   /// The highest term in any hard state record; 0 if this log was loaded from a digest.
   var lastTerm: UInt64 = 0
+  /// The damage at the end of the WAL; nil in a digest.
+  var lastHoles: LastHoles?
+  /// The writes after damage whose checksum could not be tested.
+  var untested: [UntestedEntry] = []
   /// Whether an entry changes an alarm or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
   /// Index of the first such entry; 0 if there is none.
@@ -76,59 +80,82 @@ package struct HashedLog: Sendable {
   /// Creates a log without entries.
   init() {}
 
-  /// Reads a log.
+  /// Reads a log, without the entries that the check of its WAL has found to be of no use.
   ///
   /// - Complexity: O(*n*) in its bytes; keeps 32 bytes for each entry, and 40 for each write
-  package init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
+  package init(_ walk: WALWalk?, checked: WALReport? = nil, progress: any ProgressSink)
+    throws(FileError)
+  {
     var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
     var (all, firstWrites, allWrites) = ([HashedEntry](), [Int](), [HashedWrite]())
-    _ = try walk?.forEach(progress: progress) { _, step, window in
-      if case .damage = step {
-        valid.takeDamage()
-        if let last = all.last { noteDamage(after: last, commit: commit) }
-      }
-      guard case .record(let record) = step else { return true }
+    let unusable = Set(checked?.unusableIndexes ?? [])
+    var holes = HoleTracker()
+    func passHole() {
+      valid.takeDamage()
+      if let last = all.last { noteDamage(after: last, commit: commit) }
+    }
+    func read(_ step: DecoderStep, _ window: RawSpan) {
+      if holes.take(step, after: valid.writtenIndex ?? 0) { passHole() }
+      guard case .record(let record) = step else { return }
       let bytes = window.extracting(record.data ?? 0..<0)
       if record.kind != .snapshot { isEmpty = false }
+      func leaveOut(entryCount: Int) {
+        holes.leaveOut(record, entryCount: entryCount, after: valid.writtenIndex ?? 0)
+        if entryCount > 0 { passHole() }
+      }
       do throws(ProtoError) {
         switch record.kind {
         case .entry:
           let entry = try EntryView(decoding: bytes)
-          guard entry.isProven(by: record) else {
-            valid.takeDamage()
-            break
+          let data = bytes.extracting(entry.data ?? 0..<0)
+          if checked?.skippedIndexes?.contains(entry.index) == true { return valid.takeDamage() }
+          guard entry.isProven(by: record), !unusable.contains(entry.index) else {
+            keepUntested(entry, data, record, behind: holes)
+            return leaveOut(entryCount: entry.isHardState(in: record) ? 0 : 1)
           }
-          valid.take(
-            entry.index...entry.index,
-            term: entry.term,
-            ordinal: all.count,
-            isConfChange: entry.type != .normal
-          )
+          holes.takeEntry()
+          let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
+          valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
           firstWrites.append(allWrites.count)
-          all.append(take(entry, bytes.extracting(entry.data ?? 0..<0), into: &allWrites))
+          all.append(take(entry, data, record, into: &allWrites))
         case .state:
           let state = try HardState(decoding: bytes)
+          // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
+          guard state.term > 0 else { return leaveOut(entryCount: 1) }
+          if record.crcState == .verified, state.term >= lastTerm { holes.takeHardState() }
           (commit, lastTerm) = (max(commit, state.commit), max(lastTerm, state.term))
           valid.take(commit: commit)
           if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }
-        case .snapshot:
+        case .snapshot where !record.isInPlaceOfMetadata:
           let snapshot = try WALSnapshot(decoding: bytes)
           valid.take(snapshot: snapshot.index, term: snapshot.term)
           if snapshot.index > 0, snapshot.term <= 1 { restoreIndex = snapshot.index }
-          if isEmpty {
-            (repairIndex, isCopied) = (snapshot.index, snapshot.confState?.voters.count == 1)
-          }
+          if isEmpty { repairIndex = snapshot.index }
+          if isEmpty { isCopied = snapshot.confState?.voters.count == 1 }
           // Every WAL begins with the record of an empty snapshot.
           isEmpty = snapshot.index == 0
         case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }
-        case .crc: break
+        case .crc, .snapshot: break
         }
-      } catch {
-        valid.takeDamage()
-      }
+      } catch { leaveOut(entryCount: 1) }
+    }
+    _ = try walk?.forEach(progress: progress) { _, step, window in
+      read(step, window)
       return true
     }
     firstWrites.append(allWrites.count)
+    lastHoles = holes.finish(after: valid.writtenIndex ?? 0)
+    keep(valid, of: all, allWrites, firstWrites)
+    noteCommit(commit, after: valid.baseIndex)
+  }
+
+  /// Keeps the entries that count, of all that were read.
+  private mutating func keep(
+    _ valid: ValidEntries,
+    of all: [HashedEntry],
+    _ allWrites: [HashedWrite],
+    _ firstWrites: [Int]
+  ) {
     runs = valid.runs.compactMap(\.indexes)
     let pieces = valid.runs.filter { $0.indexes != nil }.flatMap(\.pieces).map(\.ordinals)
     if pieces.joined().elementsEqual(all.indices) {
@@ -145,7 +172,29 @@ package struct HashedLog: Sendable {
     }
     removeReplacedRequests()
     setBeforeDamage(beforeDamage.filter { [lastTerm] in $0.term < lastTerm })
-    noteCommit(commit, after: valid.baseIndex)
+  }
+
+  /// Keeps a put, a deletion or a transaction, which another WAL may prove.
+  private mutating func keepUntested(
+    _ entry: EntryView,
+    _ data: RawSpan,
+    _ record: DecodedRecord,
+    behind holes: HoleTracker
+  ) {
+    guard record.crcState == .reseeded, entry.type == .normal, entry.index < WALReport.indexBound,
+      let hole = holes.beforeRecord,
+      [4, 5, 6].contains(LoggedWrite.requestField(of: data))
+    else { return }
+    var writes: [HashedWrite] = []
+    let found = take(entry, data, record, into: &writes)
+    untested.append(
+      UntestedEntry(
+        found,
+        writes,
+        holeByteCount: hole.byteCount,
+        checksums: (hole.checksum, record.crc)
+      )
+    )
   }
 
   private mutating func noteDamage(after last: HashedEntry, commit: UInt64) {
@@ -202,10 +251,16 @@ package struct HashedLog: Sendable {
     authChanges = authChanges.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
   }
 
-  private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [HashedWrite])
+  private mutating func take(
+    _ entry: EntryView,
+    _ data: RawSpan,
+    _ record: DecodedRecord,
+    into writes: inout [HashedWrite]
+  )
     -> HashedEntry
   {
     var found = HashedEntry(entry, data)
+    found.frameByteCount = UInt32(record.frameByteCount)
     guard found.isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
     if field == 2, !hasV2Writes {
       hasV2Writes = EntryPayload(forV2Store: entry, data)?.isV2Write == true

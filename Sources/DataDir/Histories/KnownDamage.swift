@@ -21,9 +21,7 @@ package struct KnownDamage: Sendable {
   package private(set) var isMixed = false
   /// Whether a well-formed leaf is known to be an old one, which the commit before may have, too.
   package private(set) var hasOldLeaf = false
-  /// Whether the log has lost writes that the database has, so that the database may have lost some.
-  ///
-  /// Bytes after the last valid record show that no incomplete copy has truncated the log.
+  /// Whether the disk has lost the last writes of the WAL, and so perhaps some of the database.
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   package private(set) var contradictsLog = false
@@ -143,12 +141,9 @@ package struct KnownDamage: Sendable {
     let backend = report.parts?.backend
     let compacted = backend?.scheduledCompactRevision ?? 0
     let isApart =
-      backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
+      report.logEnd == .lost
       || report.findings.contains { $0.isOne(of: [.databaseBehindSnapshot, .metaStale]) }
-    if let wal = report.parts?.wal, let last = wal.segments.last {
-      mayBeUnwritten =
-        backend?.consistentIndex ?? 0 > wal.lastValidIndex && last.validByteCount < last.byteCount
-    }
+    mayBeUnwritten = report.logEnd == .lost
     // A file that was only rolled back has no pages of later commits.
     if report.findings.contains(where: { $0.problem == .databaseBehindSnapshot }),
       backend?.hasLaterRoot == true

@@ -17,14 +17,22 @@ package struct LaterCommits: Sendable {
     fileprivate let revision: Int64
     fileprivate let applied: UInt64
     fileprivate let last: UInt64
+    /// The entries that continue the database.
+    fileprivate let pending: EntrySequence?
     /// The sources with its entries, the most up to date first.
     fileprivate let logs: [(entries: HashedLog, report: WALReport)]
 
     /// Describes a database by its revision and consistent index, and the last entry in `sources`.
     ///
     /// - Throws: `FileError` if a WAL cannot be read.
-    package init(revision: Int64, applied: UInt64, last: UInt64, in sources: [SourceReader]) throws
-    {
+    package init(
+      revision: Int64,
+      applied: UInt64,
+      last: UInt64,
+      in sources: [SourceReader],
+      _ log: ClusterLog
+    ) throws {
+      pending = log.entries(after: applied, endingIn: sources.compactMap(\.layout.wal?.path))
       (self.revision, self.applied, self.last) = (revision, applied, max(last, applied))
       func rank(_ log: HashedLog) -> (UInt64, UInt64) {
         (log.entries.last?.term ?? 0, log.entries.last?.index ?? 0)
@@ -113,7 +121,7 @@ package struct LaterCommits: Sendable {
       try backend?.consistentIndex == nil || backend?.isWhole == false && member.rows().rows.isEmpty
     let index = max(free ?? 0, isBare ? member.consistentIndex ?? 0 : 0)
     // The index has no checksum. Trust it only near the end of the WALs.
-    let margin: UInt64 = member.report?.mayLackEnd == true ? 1_000 : 16
+    let margin: UInt64 = member.report?.logEnd?.isKnown == true ? 16 : 1_000
     return index <= end.last + margin ? index : 0
   }
 
@@ -131,9 +139,9 @@ package struct LaterCommits: Sendable {
         || end.restorePoint.map { $0 &+ UInt64(row.sum.main - end.revision) <= end.last } ?? true
     }.sorted { $0.revision < $1.revision }
     guard !later.isEmpty, end.applied < end.last, case let range = end.applied + 1...end.last,
-      let log = end.logs.first?.entries, log.runs.covers(range)
+      let log = end.pending, log.entry(at: end.last) != nil
     else { return later.filter { $0.sum.main - end.revision > end.last - end.applied } }
-    let writes = log.writes.filter { range.contains($0.index) }
+    let writes = Array(log.writes[range])
     let pending = PendingWrites(writes, after: end.revision, rows: later)
     // One mismatch may be a flipped bit, so only the rows after the last match count.
     let tail = later.reversed().prefix { !pending.canMake($0, isExact: true) }

@@ -203,7 +203,7 @@ package final class SourceReader: Sendable {
   private func log(_ progress: any ProgressSink) throws(FileError) -> HashedLog {
     try knownLog.withLock { known throws(FileError) in
       if let known { return known }
-      let found = try HashedLog(try walk(), progress: progress)
+      let found = try HashedLog(try walk(), checked: report?.parts?.wal, progress: progress)
       known = found
       return found
     }

@@ -22,6 +22,7 @@ extension SourceFacts {
     memberID = parts.wal?.metadata?.nodeID ?? report.facts.memberID.flatMap { parseHexID($0) }
     database = try source.readingLog { try DatabaseFacts(source) }
     log = try LogFacts(source)
+    resumption = parts.wal.flatMap(Resumption.init)
     snapshotIndex = Self.snapshotIndex(of: report)
     configurations = parts.configurations
     usesV2 = try source.usesV2()
@@ -36,16 +37,7 @@ extension SourceFacts {
   /// - Throws: `FileError` if it cannot be read.
   package init(segment path: String, on files: any FileSystem) throws {
     self.init(path: path)
-    let directory = try WALDirectory(fileSystem: files, file: path)
-    let entries = try HashedLog(WALWalk(files, directory), progress: SilentProgress())
-    var found = LogFacts(entries, at: path)
-    (found.commit, found.lastIndex) = (
-      entries.committed.last ?? 0, entries.entries.last?.index ?? 0
-    )
-    found.reader = { _, body in
-      try WALWalk(files, directory).forEachEntry(progress: SilentProgress(), body)
-    }
-    log = found
+    log = try LogFacts(segment: path, on: files)
   }
 
   /// A snapshot that the member has received and not installed is a source of its own.
@@ -75,62 +67,5 @@ extension DirectoryParts {
     let indexes = [commit] + changes.map(\.0.index).filter { $0 > commit && $0 <= last }
     let logged = indexes.map { logsMembers(at: $0) ? membership(at: $0).members : members }
     return logged.filter { $0.contains { !$0.isLearner } }
-  }
-}
-
-extension LogFacts {
-  /// Reads the WAL of a path; nil if it has no segment.
-  fileprivate init?(_ source: SourceReader) throws {
-    guard let report = source.report, let wal = report.parts?.wal, let last = wal.segments.last
-    else { return nil }
-    let log = try source.log()
-    self.init(log, at: source.layout.wal?.path ?? source.path)
-    // Term 1 has the founders, which are no change.
-    changes += wal.keptEntries.filter { $0.payload.kind == .confChange && $0.term > 1 }
-      .map { ($0.index, .members, nil) }
-    commit = min(wal.hardState?.commit ?? 0, WALReport.indexBound)
-    lastIndex = min(
-      max(wal.lastKnownIndex, max(last.firstIndexInName, 1) - 1),
-      WALReport.indexBound
-    )
-    (goesOnBehindTear, vote) = (
-      wal.hasRecordsBehindTear, wal.isHardStateCertain ? wal.hardState : nil
-    )
-    let isUnreadable = report.findings.contains { finding in
-      finding.problem == .unreadableSectors && finding.place.file?.hasSuffix(last.name) == true
-        && last.mayGoOn(at: finding.place.offset ?? 0, wal.end)
-    }
-    // Damage may hide the last entries, unless an entry follows it.
-    let endsInDamage =
-      wal.end == .clean
-      && report.findings.contains { $0.problem.layer == .wal && $0.severity == .error }
-      && wal.soundPart.map { $0.lastIndex >= log.entries.last?.index ?? 0 } == true
-    isTorn = wal.end != .clean
-    hasEnd = !wal.end.isCorrupt && !wal.endsWithFullSegment && !isUnreadable && !endsInDamage
-    // A stored digest has only hashes, and cannot be read again.
-    guard report.origin?.isConnected != false else { return }
-    reader = { try source.forEachEntry(from: $0, $1) }
-  }
-
-  fileprivate init(_ log: HashedLog, at path: String) {
-    self.init(path: path)
-    (entries, writes, runs, isFounding) = (log.entries, log.writes, log.runs, log.isFounding)
-    (restoreIndex, droppedByForce) = (log.restoreIndex, log.droppedByForce)
-    alarms = log.alarms.map { ($0.index, $0.isRaised) }
-    repairedIndex = log.lastCopiedIndex ?? log.repairIndex ?? 0
-    let revocations = log.writes.filter { $0.kind == .revocation }.map { ($0.index, $0.lease) }
-    changes =
-      (log.grants.map { ($0.index, $0.lease) } + revocations).map {
-        ($0, .lease, $1.bigEndianBytes)
-      }
-      + log.authChanges.map { ($0.index, $0.bucket, $0.name) }
-      + log.alarms.map { ($0.index, .alarm, nil) }
-  }
-}
-
-extension SegmentSummary {
-  /// Whether records may go on at an offset whose bytes cannot be read, and none follows it.
-  fileprivate func mayGoOn(at offset: Int, _ end: WALEnd) -> Bool {
-    end != .clean || abs(offset - validByteCount) < FrameHeader.byteCount
   }
 }

@@ -54,6 +54,8 @@ package struct Proof: Sendable {
   package let laggingPaths: [String]
   /// The revision that the entries lead to, before any bump.
   package let lastRevision: Int64
+  /// The entries that lead to the result.
+  package let entries: EntrySequence
   private let rows: RowList
   /// A clause that is missing here was not checked.
   private var checked: [Clause: [Objection]] = [:]
@@ -71,6 +73,7 @@ package struct Proof: Sendable {
     let logs = IntactLogs(pool)
     (rows, lastRevision) = (pool.history.rows, pool.revision)
     laggingPaths = logs.laggingPaths
+    entries = pool.run
     resultClause = ResultClause(pool)
     checked[.base] = BaseClause(pool).objections()
     // A link that cannot be checked stays undecided.

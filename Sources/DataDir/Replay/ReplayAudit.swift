@@ -50,6 +50,14 @@ package struct ReplayAudit<Runner: WorkRunner> {
     let early = EarlyReplay(replayer)
     var report = try verifier.verify(path, walDirectory: walDirectory, follower: early)
     var replay = try run(on: &report, early)
+    Truncation.explainDifferences(in: &report)
+    if let parts = report.parts, parts.wal?.skippedIndexes != nil {
+      report.start = TargetReport.forecasts(
+        parts,
+        report.findings,
+        writer: report.facts.forecastVersion
+      )
+    }
     if report.verdict == .errors { try replay?.keepOnlyRebuild() }
     // They are only for the replay, and large.
     report.parts?.rowSums = []
@@ -86,6 +94,11 @@ package struct ReplayAudit<Runner: WorkRunner> {
   private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {
     if let finding = report.parts?.findingOfUnappliedDrop { report.addReplayed([finding]) }
     guard let parts = report.parts, parts.wal?.segments.isEmpty == false else { return nil }
+    guard !report.findings.contains(where: { $0.problem == .entryUnread }) else {
+      report.unproven.removeAll { $0 == TargetReport.unreplayed }
+      report.addUnproven("whether the rows match the WAL: an entry cannot be read (C2)")
+      return nil
+    }
     guard parts.backend != nil else {
       if case .unreadable = parts.database {
         report.addReplayed(try otherHistory(of: report).findings)

@@ -65,7 +65,7 @@ extension EntryPayload {
     do {
       return try requestKind(data, table)
     } catch {
-      guard isV2Request(data, table) else { throw error }
+      guard !error.isTooDeep, isV2Request(data, table) else { throw error }
       return .v2
     }
   }

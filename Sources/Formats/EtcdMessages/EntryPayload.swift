@@ -17,7 +17,8 @@ package enum EntryPayload: Equatable, Sendable {
   /// Decodes the data of an entry.
   ///
   /// Like etcd, this first decodes a normal entry as an `InternalRaftRequest`. If that fails, it
-  /// decodes it as a v2 request. If both fail, it throws the first error.
+  /// decodes it as a v2 request. If both fail, it throws the first error. A request that is only
+  /// nested too deeply for this decoder is no v2 request: etcd has no such limit.
   ///
   /// > Source: formats.md §9.1; `server/etcdserver/server.go`, `applyEntryNormal`, release-3.5.
   package init(decoding data: RawSpan, type: EntryType) throws(ProtoError) {
@@ -34,7 +35,7 @@ package enum EntryPayload: Equatable, Sendable {
     do {
       return .request(try InternalRaftRequest(decoding: data))
     } catch {
-      guard let request = Self.v2Request(data) else { throw error }
+      guard !error.isTooDeep, let request = Self.v2Request(data) else { throw error }
       return .v2(request)
     }
   }
@@ -95,4 +96,9 @@ extension V2Request: RequestMessage {
 
   /// Whether the path belongs to v2 authentication, whose values contain password hashes.
   private var isSecret: Bool { path.hasPrefix("/2/") }
+}
+
+extension ProtoError {
+  /// Whether the message may be valid, and is only nested more deeply than the decoder follows.
+  package var isTooDeep: Bool { if case .tooDeep = self { true } else { false } }
 }

@@ -22,6 +22,8 @@ package struct FrameHeader: Equatable, Sendable {
 
   /// Encoded size in bytes.
   package static let byteCount = 8
+  /// Length of the shortest frame with an entry or a hard state, with header and padding.
+  package static let frameByteCountMin = 24
   /// Byte offset of each field, in file order; tests compare the decoder with it.
   package static let layout: [(field: String, offset: Int)] = [
     ("recordByteCount", 0), ("flags", 7),

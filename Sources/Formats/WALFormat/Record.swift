@@ -76,6 +76,31 @@ package struct Damage: Equatable, Sendable {
   /// This is stricter than ``isUnexpectedEnd``, which follows the rule of the servers. For example,
   /// a header with random bytes is an unexpected end for them, but a torn write cannot cause it.
   package var isTorn: Bool
+  /// Whether the frame begins as that of a record which is no entry.
+  package var isOfOtherKind = false
+  /// Where the frame ends by its header, and by the length of its data; one fault spares one.
+  package var claimedEnds: [Int] = []
+
+  /// Returns how many entries the skipped bytes can have held; nil if only their size tells.
+  ///
+  /// - Parameter end: The offset after these bytes.
+  /// - Returns: 0 or 1 if they were at most one record; otherwise nil.
+  package func hiddenEntryCount(upTo end: Int) -> Int? {
+    // Sectors or segments that are missing altogether have left no bytes to judge by.
+    guard !isTorn else { return nil }
+    if case .chainBreak = kind { return nil }
+    let frameCountMax = (end - offset) / FrameHeader.frameByteCountMin
+    if isOfOtherKind, frameCountMax <= 1 { return 0 }
+    // Zeros at the end of the last record are not skipped.
+    if claimedEnds.contains(end) || claimedEnds.count == 2 && claimedEnds.allSatisfy({ end <= $0 })
+    {
+      return 1
+    }
+    guard frameCountMax == 0 else { return nil }
+    // A length that no single flipped bit explains was that of a record which has become zeros.
+    return claimedEnds.contains { ($0 - offset - FrameHeader.byteCount).nonzeroBitCount > 1 }
+      ? 1 : 0
+  }
 
   /// Whether servers report an unexpected end in the last segment, which `wal.Repair` truncates.
   package var isUnexpectedEnd: Bool {

@@ -8,8 +8,7 @@ extension RecordDecoder {
   mutating func stepOver(_ damage: Damage, _ window: RawSpan, _ start: Int) -> DecoderStep {
     let lowest = damage.offset + FrameHeader.byteCount
     if case .bytesAfterEnd(let firstNonzero) = damage.kind {
-      runningCRC = nil
-      alternativeCRC = nil
+      forgetChain()
       let position = max(lowest, firstNonzero - firstNonzero % 8)
       mode = .search(position: position, nonzeroEnd: position)
       return next(in: window, at: start)
@@ -21,10 +20,17 @@ extension RecordDecoder {
       case .no: break
       }
     }
-    runningCRC = nil
-    alternativeCRC = nil
+    forgetChain()
+    alternatives.add(damagedCRC)
+
     mode = .search(position: lowest, nonzeroEnd: lowest)
     return next(in: window, at: start)
+  }
+
+  /// Makes the chain unknown, because the skipped bytes may have had any number of records.
+  private mutating func forgetChain() {
+    alternatives.add(runningCRC)
+    runningCRC = nil
   }
 
   /// Searches for the next bytes that are certainly a valid frame.
@@ -126,14 +132,22 @@ extension RecordDecoder {
         remaining: fileByteCount - position,
         mayBeUnpadded: isUnpadded
       )
-    else { return .no(isZero: window.littleEndian(at: headAt, as: UInt64.self) == 0) }
+    else {
+      let bytes = headAt..<headAt + head.count
+      if RecordPrefix.hasTags(window, bytes) {
+        alternatives.add(RecordPrefix.checksum(ofDamagedFrame: bytes, in: window))
+      }
+      return .no(isZero: window.littleEndian(at: headAt, as: UInt64.self) == 0)
+    }
     let frame = position..<position + prefix.frameByteCount
     guard let at = window.position(of: frame, windowStart: start) else {
       guard searchBudget >= frame.count else { return .no(isZero: false) }
       searchBudget -= frame.count
       return .needs(frame)
     }
-    return prefix.isSound(in: window, at: at) ? .yes : .no(isZero: false)
+    if prefix.isSound(in: window, at: at) { return .yes }
+    alternatives.add(prefix.checksum)
+    return .no(isZero: false)
   }
 }
 

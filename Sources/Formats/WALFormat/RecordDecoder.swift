@@ -9,9 +9,9 @@ internal import ProtoWire
 /// decoder reports damage, skips it, and continues at the next frame that is certainly valid. So it
 /// reaches ``DecoderStep/end(_:)`` for any input.
 ///
-/// After a checksum mismatch, either the data or the stored checksum may be damaged. So the next
-/// record may continue the checksum chain from the stored or from the computed value. After skipped
-/// bytes the chain is unknown, and the checksum of the next record is accepted without a check.
+/// In a damaged record, either the data or the stored checksum is usually intact. So the next record
+/// may continue the checksum chain from the stored or from the computed value, and is verified if it
+/// does. If skipped bytes have left neither, its checksum is taken without a check.
 ///
 /// - Invariant: `offset` never decreases and never exceeds `fileByteCount`.
 ///
@@ -44,8 +44,10 @@ package struct RecordDecoder: Sendable {
   package internal(set) var offset = 0
   /// Checksum of the chain so far; nil if unknown.
   package internal(set) var runningCRC: UInt32?
-  /// The computed checksum after a mismatch; the next record may continue the chain from it.
-  var alternativeCRC: UInt32?
+  /// After damage, further checksums from which the next record may continue the chain.
+  var alternatives = ChainCandidates()
+  /// What stands in the place of the checksum in the last damaged frame.
+  var damagedCRC: UInt32?
   var mode = Mode.records
   /// Whether the segment has frames without padding, as up to 2.3; frames then start at any offset.
   var isUnpadded = false
@@ -102,10 +104,23 @@ package enum DecoderStep: Equatable, Sendable {
 extension RecordDecoder {
   private mutating func readRecord(_ window: RawSpan, _ start: Int) -> DecoderStep {
     let step = readFrame(window, start)
-    guard case .damage(let damage) = step, !damage.isTorn, lacksStartOfHeader(window, start) else {
-      return step
+    guard case .damage(var damage) = step else { return step }
+    if !damage.isTorn, lacksStartOfHeader(window, start) {
+      damage.frameEnd = nil
+      damage.isTorn = true
     }
-    return damaged(damage.kind, frameEnd: nil, hasZeroSector: damage.hasZeroSector, isTorn: true)
+    let head = offset..<min(fileByteCount, offset + RecordPrefix.byteCountMax)
+    if let at = window.position(of: head, windowStart: start) {
+      let bytes = at..<at + head.count
+      damage.claimedEnds = RecordPrefix.lengths(ofDamagedFrame: bytes, in: window).map {
+        offset + $0
+      }
+      damagedCRC = RecordPrefix.checksum(ofDamagedFrame: bytes, in: window)
+      let kind = RecordPrefix.kind(ofDamagedFrame: bytes, in: window)
+      if kind ?? .entry != .entry { damage.isOfOtherKind = true }
+    }
+    mode = .stepOver(damage)
+    return .damage(damage)
   }
 
   private mutating func readFrame(_ window: RawSpan, _ start: Int) -> DecoderStep {
@@ -115,9 +130,8 @@ extension RecordDecoder {
       return damaged(.partialHeader(found: remaining), frameEnd: nil, isTorn: true)
     }
     let headerRange = offset..<offset + FrameHeader.byteCount
-    guard let headerAt = window.position(of: headerRange, windowStart: start) else {
-      return .needs(headerRange)
-    }
+    let head = offset..<offset + min(remaining, RecordPrefix.byteCountMax)
+    guard let headerAt = window.position(of: head, windowStart: start) else { return .needs(head) }
     let header = FrameHeader(word: window.littleEndian(at: headerAt))
     guard header.word != 0 else {
       mode = .zeros(position: headerRange.upperBound)
@@ -126,13 +140,15 @@ extension RecordDecoder {
     let padding = header.isUnpadded ? 0 : Int(header.canonicalFlags & 7)
     let available = remaining - FrameHeader.byteCount - padding
     guard available >= 0, header.recordByteCount <= UInt64(available) else {
-      let head = offset..<offset + min(remaining, RecordPrefix.byteCountMax)
-      guard let at = window.position(of: head, windowStart: start) else { return .needs(head) }
       let kind = RecordDamage.beyondEnd(
         recordByteCount: header.recordByteCount,
         remaining: remaining - FrameHeader.byteCount
       )
-      return damaged(kind, frameEnd: nil, isTorn: mayBegin(window, at..<at + head.count))
+      return damaged(
+        kind,
+        frameEnd: nil,
+        isTorn: mayBegin(window, headerAt..<headerAt + head.count)
+      )
     }
     guard header.recordByteCount <= UInt64(Self.recordByteCountMax) else {
       return damaged(.tooLong(recordByteCount: header.recordByteCount), frameEnd: nil)
@@ -145,8 +161,9 @@ extension RecordDecoder {
       )
     }
     let frame = offset..<headerRange.upperBound + recordByteCount + padding
-    guard let frameAt = window.position(of: frame, windowStart: start) else {
-      return .needs(frame)
+    let needed = offset..<max(frame.upperBound, head.upperBound)
+    guard let frameAt = window.position(of: needed, windowStart: start) else {
+      return .needs(needed)
     }
     return decode(header, frame: frame, at: frameAt, window)
   }
@@ -163,6 +180,11 @@ extension RecordDecoder {
     do throws(ProtoError) {
       view = try RecordView(decoding: window.extracting(recordAt..<recordEnd))
     } catch {
+      if let data = RecordPrefix.data(ofDamagedRecord: recordAt..<recordEnd, in: window) {
+        alternatives.add(runningCRC)
+        alternatives.update(with: window.extracting(data))
+        runningCRC = nil
+      }
       let hasZeroSector = Self.hasZeroSector(frame: frame, at: frameAt, window)
       return damaged(
         .undecodable(error),
@@ -187,7 +209,10 @@ extension RecordDecoder {
       )
     case .sound(let state):
       guard let kind else {
-        return damaged(.unknownType(view.type.rawValue), frameEnd: frame.upperBound)
+        // The data are intact. They begin with the term in a hard state, and with 0 in most entries.
+        let hasTerm = data.map { $0.count > 1 && window.byte(at: $0.lowerBound + 1) != 0 } ?? false
+        let type = RecordDamage.unknownType(view.type.rawValue)
+        return damaged(type, frameEnd: frame.upperBound, isOfOtherKind: hasTerm)
       }
       if header.isUnpadded { isUnpadded = true }
       if header.paddingByteCount > 0 { isPadded = true }
@@ -227,29 +252,26 @@ extension RecordDecoder {
     _ window: RawSpan
   ) -> ChainVerdict {
     let running = runningCRC
-    let alternative = alternativeCRC
     runningCRC = view.crc
-    alternativeCRC = nil
     if kind == .crc {
+      defer { alternatives = ChainCandidates() }
       // A checksum of zero means that no record was read before; servers then accept any value.
-      guard let running, running != 0, running != view.crc, alternative != view.crc else {
+      guard let running, running != 0, running != view.crc, !alternatives.contains(view.crc) else {
         return .sound(.seed)
       }
       return .broken(.chainBreak(stored: view.crc, computed: running))
     }
-    guard let running else { return .sound(.reseeded) }
-    let computed = Self.update(running, data, window)
-    if computed == view.crc { return .sound(.verified) }
-    if let alternative, Self.update(alternative, data, window) == view.crc {
+    let bytes = window.extracting(data ?? 0..<0)
+    let computed = running.map { CRC32C.update($0, bytes) }
+    if computed == view.crc, alternatives.isEmpty { return .sound(.verified) }
+    alternatives.update(with: bytes)
+    alternatives.add(computed)
+    if alternatives.contains(view.crc) {
+      alternatives = ChainCandidates()
       return .sound(.verified)
     }
-    alternativeCRC = computed
+    guard let computed else { return .sound(.reseeded) }
     return .broken(.crcMismatch(kind: kind, stored: view.crc, computed: computed))
-  }
-
-  private static func update(_ crc: UInt32, _ data: Range<Int>?, _ window: RawSpan) -> UInt32 {
-    guard let data else { return crc }
-    return CRC32C.update(crc, window.extracting(data))
   }
 
   /// Reports damage at `offset`; the next call skips it.
@@ -257,14 +279,16 @@ extension RecordDecoder {
     _ kind: RecordDamage,
     frameEnd: Int?,
     hasZeroSector: Bool = false,
-    isTorn: Bool = false
+    isTorn: Bool = false,
+    isOfOtherKind: Bool = false
   ) -> DecoderStep {
     let damage = Damage(
       offset: offset,
       frameEnd: frameEnd,
       kind: kind,
       hasZeroSector: hasZeroSector,
-      isTorn: isTorn
+      isTorn: isTorn,
+      isOfOtherKind: isOfOtherKind
     )
     mode = .stepOver(damage)
     return .damage(damage)

@@ -13,6 +13,8 @@ struct RecordPrefix {
 
   /// Type of the record.
   private var type: RecordKind
+  /// The stored checksum.
+  let checksum: UInt32
   /// Position of the data, relative to the start of the frame; nil if the record has no data.
   private var data: Range<Int>?
   /// Length of the record in bytes, without padding.
@@ -42,6 +44,7 @@ struct RecordPrefix {
     self.type = type
     at += 3
     guard let crc = Self.varint(window, &at, end), crc <= UInt64(UInt32.max) else { return nil }
+    checksum = UInt32(crc)
     guard at < recordEnd else {
       data = nil
       return
@@ -103,6 +106,55 @@ struct RecordPrefix {
     at += 1
     guard at < end, let byteCount = varint(window, &at, end) else { return true }
     return byteCount == header.recordByteCount - UInt64(at - start)
+  }
+
+  /// Whether the tags of the type and of the checksum follow the header at the start of a range.
+  static func hasTags(_ window: RawSpan, _ range: Range<Int>) -> Bool {
+    let start = range.lowerBound + FrameHeader.byteCount
+    return start + 2 < range.upperBound && window.byte(at: start) == 0x08
+      && window.byte(at: start + 2) == 0x10
+  }
+
+  /// Returns what stands in the place of the checksum, in the frame at the start of a range.
+  static func checksum(ofDamagedFrame range: Range<Int>, in window: RawSpan) -> UInt32? {
+    var at = range.lowerBound + FrameHeader.byteCount + 3
+    return varint(window, &at, range.upperBound).flatMap { UInt32(exactly: $0) }
+  }
+
+  /// Returns the type in the frame at the start of a range, whatever follows it.
+  static func kind(ofDamagedFrame range: Range<Int>, in window: RawSpan) -> RecordKind? {
+    let at = range.lowerBound + FrameHeader.byteCount + 1
+    return at < range.upperBound ? RecordKind(rawValue: Int64(window.byte(at: at) & 0x7f)) : nil
+  }
+
+  /// Returns the length of that frame by its header, and by the length of its data.
+  static func lengths(ofDamagedFrame range: Range<Int>, in window: RawSpan) -> [Int] {
+    guard range.count > FrameHeader.byteCount else { return [] }
+    let header = FrameHeader(word: window.littleEndian(at: range.lowerBound))
+    var lengths = header.isCanonical && header.word != 0 ? [header.recordByteCount] : []
+    let start = range.lowerBound + FrameHeader.byteCount
+    var at = start + 3
+    if hasTags(window, range), varint(window, &at, range.upperBound) != nil {
+      at += 1
+      if let count = varint(window, &at, range.upperBound) {
+        lengths.append(count &+ UInt64(at - start))
+      }
+    }
+    return lengths.filter { $0 <= RecordDecoder.recordByteCountMax }.map {
+      FrameHeader.byteCount + (Int($0) + 7) / 8 * 8
+    }
+  }
+
+  /// Finds the data of a record whose first fields do not decode: their length leads to its end.
+  static func data(ofDamagedRecord range: Range<Int>, in window: RawSpan) -> Range<Int>? {
+    for tag in range.prefix(byteCountMax - FrameHeader.byteCount) where window.byte(at: tag) == 0x1a
+    {
+      var at = tag + 1
+      if let count = varint(window, &at, range.upperBound), count == UInt64(range.upperBound - at) {
+        return at..<range.upperBound
+      }
+    }
+    return nil
   }
 
   private static func varint(_ window: RawSpan, _ at: inout Int, _ end: Int) -> UInt64? {

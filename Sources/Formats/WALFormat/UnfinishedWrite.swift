@@ -52,7 +52,7 @@ package struct UnfinishedWrite: Equatable, Sendable {
   /// The reason why this is not an interrupted write; nil while it can be one.
   package private(set) var corruptionEvidence: CorruptionEvidence?
   private var stage = Stage.commits
-  /// Index of the last entry before the damage.
+  /// Index of the last entry before the damage, or of a later snapshot.
   private let lastIndex: UInt64
   /// Index of the last entry found after the damage.
   private var lastMetIndex: UInt64?
@@ -98,6 +98,9 @@ package struct UnfinishedWrite: Equatable, Sendable {
     var isNext = true
     if let last = lastMetIndex {
       isNext = isBehindHole ? index > last : last < .max && index == last + 1
+    } else if !isBehindHole {
+      // Entries that are missing before a hard state were synced with it.
+      isNext = index <= lastIndex || index - lastIndex == 1
     }
     if stage == .complete || !isNext { refute(.syncedRecord(.entry, offset: offset)) }
     stage = .entries
@@ -109,7 +112,9 @@ package struct UnfinishedWrite: Equatable, Sendable {
   package mutating func takeState(_ value: HardState, at offset: Int) {
     switch stage {
     case .commits:
-      if let state, state.term != value.term || state.vote != value.vote { stage = .complete }
+      // A commit after the last entry shows that the missing sectors had entries.
+      let isNewVote = state.map { $0.term != value.term || $0.vote != value.vote } ?? false
+      if isNewVote || value.commit > lastIndex { stage = .complete }
     case .entries: stage = .complete
     case .complete: refute(.syncedRecord(.state, offset: offset))
     }

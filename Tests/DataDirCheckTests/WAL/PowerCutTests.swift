@@ -144,7 +144,7 @@ struct PowerCutTests {
     if (report.lastIndex ?? 0) < log.syncedIndex {
       return "entries up to \(report.lastIndex ?? 0), \(log.syncedIndex) was synced"
     }
-    guard case .torn(_, let offset) = report.end, offset < log.syncedByteCount else { return nil }
+    guard case .torn(_, let offset) = report.tail, offset < log.syncedByteCount else { return nil }
     return "cut at \(offset), \(log.syncedByteCount) bytes were synced"
   }
 }

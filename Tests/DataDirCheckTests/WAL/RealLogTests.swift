@@ -26,7 +26,7 @@ struct RealLogTests {
     let directory = try WALDirectory.find(disk, at: path(member))
     let report = try WALScan(fileSystem: disk, directory: directory, displayPrefix: "").run()
     #expect(report.findings.filter { $0.severity > .notice }.map(\.problem.title) == [])
-    #expect(report.end == .clean)
+    #expect(report.tail == .clean)
     #expect(report.firstIndex == 1)
   }
 

@@ -30,14 +30,18 @@ struct WALScanTests {
 
   private func findings(of recipe: LogRecipe) throws -> [Finding] {
     let report = try scan(recipe.make(), consistentIndex: recipe.consistentIndex)
-    return report.findings + [report.segmentFinding()].compactMap { $0 }
+    let found = report.findings + [report.segmentFinding()].compactMap { $0 }
+    guard !found.contains(where: { $0.severity == .error }),
+      let cut = Truncation.finding(of: report)
+    else { return found }
+    return found.filter { $0.severity != .notice } + [cut]
   }
 
   @Test func `a healthy log has its contents and no finding`() throws {
     let report = try scan(LogBuilder.sound.files(), consistentIndex: 7)
     #expect(report.findings.map(\.problem.id) == [])
     #expect(report.isWhole)
-    #expect(report.end == .clean)
+    #expect(report.tail == .clean)
     #expect(report.firstIndex == 1)
     #expect(report.lastIndex == 9)
     #expect(report.hardState?.commit == 9)
@@ -86,7 +90,10 @@ struct WALScanTests {
     let problems = Problem.catalogue.filter { $0.layer == .wal }
     let found = try WALRecipes.all.flatMap { try findings(of: $0) }.map(\.problem)
     let inDirectory = try self.problems(ofCutLogCommitting: 2) + self.problems(ofFullSegment: false)
-    #expect(Set(problems).subtracting(found + inDirectory) == [.snapshotFileMissing, .noVoter])
+    let others: Set<Problem> = [
+      .snapshotFileMissing, .noVoter, .ranOnTruncatedLog, .segmentOfOtherFormat,
+    ]
+    #expect(Set(problems).subtracting(found + inDirectory) == others)
   }
 
   /// Verifies a log beside a `.broken` copy that has three more entries, and commits some of them.
@@ -119,7 +126,7 @@ struct WALScanTests {
   }
 
   @Test func `a full segment is no sign of loss if another follows`() throws {
-    #expect(try !problems(ofFullSegment: true).contains(.lastSegmentFull))
+    #expect(try !problems(ofFullSegment: true).contains(.truncated))
   }
 
   @Test func `a purged log starts at a later segment`() throws {
@@ -193,20 +200,28 @@ struct WALScanTests {
     #expect(all.findings.last?.observed == "1980 more of M3; the last: a row")
   }
 
-  @Test func `any cut after the head of the last segment is clean or a torn tail`() throws {
+  @Test func `any cut of the last segment is an error, and none is a torn tail`() throws {
     let log = LogBuilder.sound
     let whole = log.current.bytes
-    let headEnd = log.current.frameOffsets[2]
-    for byteCount in stride(from: 0, to: whole.count, by: 7) {
+    for byteCount in stride(from: 0, through: whole.count, by: 7) {
       var files = log.files()
       files[log.lastPath] = Array(whole.prefix(byteCount))
-      let findings = try scan(files).findings
-      let isBoundary = log.current.frameOffsets.contains(byteCount)
-      let severities: [Severity] =
-        if byteCount < headEnd { [.error] } else { isBoundary ? [] : [.warning] }
-      #expect(findings.map(\.severity) == severities, "cut at \(byteCount)")
+      let findings = try findings(of: LogRecipe("W8", "error", "cut") { [files] in files })
+      #expect(findings.map(\.severity) == [.error], "cut at \(byteCount)")
       #expect(findings.allSatisfy { $0.problem.id == "W8" }, "cut at \(byteCount)")
     }
+  }
+
+  /// etcd begins the next segment only when it finds this one full, at its next write.
+  @Test(arguments: [false, true])
+  func `the write that uses the reserve up is no sign of a missing segment`(goesOn: Bool) throws {
+    var log = LogBuilder()
+    log.join()
+    while log.current.bytes.count < 63_900_000 { log.put(byteCount: 99_000) }
+    log.proposePut(byteCount: 110_000)
+    if goesOn { log.state(commit: log.nextIndex - 1) }
+    let isCut = Truncation.finding(of: try scan(log.files())) != nil
+    #expect(isCut == goesOn)
   }
 
   @Test func `any flipped bit makes one finding`() throws {

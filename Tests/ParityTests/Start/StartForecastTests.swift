@@ -117,7 +117,7 @@ extension TargetReport {
     else { return nil }
     for finding in errors where finding.problem.id == "W8" {
       let consequence = finding.consequence
-      let isTorn = finding.isOne(of: [.tornTail, .tailBehindDatabase])
+      let isTorn = finding.isOne(of: [.tornTail, .tailBehindDatabase, .truncated])
       guard isTorn || consequence.contains(forecast.text) else {
         return "\(finding.problem.title): \(consequence); forecast \(forecast.text)"
       }

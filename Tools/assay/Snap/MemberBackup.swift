@@ -88,8 +88,10 @@ struct MemberBackup {
       return nil
     }
     do {
+      // A backup has no clients; its restore decides on the revision.
+      let goal = RepairGoal { $0.keepsRevision = true }
       return try Assay(userFiles, progress: output.progress)
-        .planRepair(of: path, walDirectory: walDirectory)
+        .planRepair(of: path, using: [], walDirectory: walDirectory, goal: goal)
     } catch {
       output.remark("no repair can be planned: \(error)")
       return nil
@@ -99,10 +101,6 @@ struct MemberBackup {
   private func write(after repair: PlannedRepair) throws -> ExitStatus {
     output.line("\(shown(repair.plan.path)) is damaged; the backup is made from a repaired copy:")
     for line in repair.resultLines { output.line(line) }
-    // The copy no longer shows this.
-    if case .torn = repair.plan.report.parts?.wal?.end {
-      for line in tornWriteWarning { output.line(line) }
-    }
     guard let target else {
       output.line("nothing was written: give the FILE to write")
       return .clean

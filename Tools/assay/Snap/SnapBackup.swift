@@ -72,12 +72,6 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
   return try arguments.namesHistory ? backup.writeKeys() : backup.writeLatest()
 }
 
-/// The lines that say that a result lacks the last write of the WAL.
-let tornWriteWarning = [
-  "the WAL ends in a torn write, which is left out; without a power cut, writes that",
-  "succeeded may be missing: compare with another member, with `assay verify`",
-]
-
 /// Names the keys of the v2 API that a directory has beside its database; nil if it has none.
 func v2Keys(in layout: DataDirLayout, _ output: Output) throws -> String? {
   let count = try layout.v2KeyCount(in: userFiles, progress: output.progress)
@@ -116,7 +110,6 @@ extension Output {
   func describeDoubts(of keys: ExportedKeys, by say: (String) -> Void) {
     keys.damage.forEach(say)
     describe(uncertain: keys.uncertainEntries, by: say)
-    if keys.lacksTornWrite { tornWriteWarning.forEach(say) }
   }
 
   /// Returns `isAccepted`; if it is false, prints a hint about `--accept-loss`.
@@ -134,7 +127,6 @@ extension Output {
       line("a row is wrong or missing, which `assay repair` would mend: \(finding.place.text)")
     }
     for reason in log.missing { line("writes may be missing: \(reason)") }
-    if log.endsInTornWrite { tornWriteWarning.forEach { line($0) } }
     describe(uncertain: log.uncertainEntries) { line($0) }
     if source.lacksLog {
       line("if etcd runs with --wal-dir, give that option to `assay snap backup`, and use its FILE")

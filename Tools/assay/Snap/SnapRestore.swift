@@ -33,14 +33,14 @@ extension Command {
 
       --revision, --index, --before-delete and --source are those of `assay snap backup`.
 
-      Clients with a cache, such as Kubernetes, can miss changes if the revision goes back.
-      For them give --bump-revision a number that is higher than that of the writes since the
-      backup, and --mark-compacted.
+      Clients with a cache, such as Kubernetes, can miss changes if the revision goes back. So
+      --in-place raises the revision of PATH by a billion, the same on every member; --no-bump
+      keeps it. Without --in-place, give --bump-revision N and --mark-compacted for that.
       """,
     arguments: [.databasePath],
     options: [
       wholeCluster, outputDirectory, dataDirectory, memberName, initialCluster, token, peerURLs,
-      walDirectory, inPlace, skipHashCheck, acceptLoss, bumpRevision, markCompacted,
+      walDirectory, inPlace, skipHashCheck, acceptLoss, bumpRevision, markCompacted, .noBump,
     ] + Option.moments + [.source] + Option.hosts,
     examples: [
       Example(
@@ -124,6 +124,11 @@ private struct RestorePlan {
     }
     revisionBump = try arguments.integer(bumpRevision).map(Int64.init)
     if revisionBump == 0 { throw UsageError("--bump-revision must be at least 1") }
+    if arguments.has(.noBump) { try arguments.refuse([bumpRevision], with: "--no-bump") }
+    // It depends on nothing that the old member has, or the members would get different revisions.
+    if arguments.has(inPlace), !arguments.has(.noBump) {
+      revisionBump = revisionBump ?? MemberCommands.revisionBump
+    }
     if arguments.has(inPlace), !arguments.has(dataDirectory) {
       throw UsageError("--in-place needs --data-dir")
     }
@@ -264,14 +269,14 @@ private func restore(
         || output.accepts(loss: arguments.has(acceptLoss))
     else { return .errorsFound }
     output.describeUnusedLog(beside: source.layout)
-    let advice = try advice(on: source, arguments)
+    let advice = try advice(on: source, for: plan.founders, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
       for line in advice { output.line(line) }
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
-    let bumped = arguments.has(inPlace) && arguments.has(bumpRevision) ? restore.revision : nil
+    let bumped = arguments.has(inPlace) && plan.revisionBump != nil ? restore.revision : nil
     let accepts = arguments.has(acceptLoss)
     if try output.refusesBump(to: bumped, of: target, accepts: accepts) { return .errorsFound }
     for line in advice { output.remark(line) }
@@ -304,7 +309,11 @@ private func restore(
 }
 
 /// Returns which options the database asks for, where they are missing.
-private func advice(on source: CheckedDatabase, _ arguments: ParsedArguments)
+private func advice(
+  on source: CheckedDatabase,
+  for founders: InitialCluster,
+  _ arguments: ParsedArguments
+)
   throws -> [String]
 {
   var lines: [String] = []
@@ -317,7 +326,13 @@ private func advice(on source: CheckedDatabase, _ arguments: ParsedArguments)
     let options: ShellCommand = ["--name", own, "--initial-cluster", list.joined(separator: ",")]
     lines.append("to keep the names and peer URLs that the database knows, give: \(options.text)")
   }
-  guard !arguments.has(bumpRevision) else { return lines }
+  guard !arguments.has(bumpRevision), !arguments.has(.noBump) else { return lines }
+  if arguments.has(inPlace) {
+    let others =
+      "restore the other members with --in-place too, or with --bump-revision "
+      + "\(MemberCommands.revisionBump) --mark-compacted: all need the same revision"
+    return lines + (founders.members.count > 1 ? [others] : [])
+  }
   var isKubernetes = false
   var rows = try openRows(of: source.path)
   try rows.forEach(progress: SilentProgress()) { row, value in
@@ -329,67 +344,4 @@ private func advice(on source: CheckedDatabase, _ arguments: ParsedArguments)
     "these are keys of Kubernetes: without --bump-revision \(MemberCommands.revisionBump) "
       + "--mark-compacted, an API server that still runs keeps stale lists"
   ]
-}
-
-extension Output {
-  /// Says which members were written where, and how to start them.
-  fileprivate func describe(
-    _ restore: MemberRestore<ThreadRunner>,
-    _ summary: BackupSummary,
-    _ written: [(member: MemberRecord, directory: String)]
-  ) {
-    describeEntries(summary)
-    line("cluster \(hexadecimal(restore.cluster.id)), revision \(summary.revision)")
-    for (member, directory) in written {
-      line("wrote \(directory) for member \(member.idText), synced and verified")
-    }
-    line("start:")
-    for (member, directory) in written {
-      let commands = MemberCommands(
-        member: member,
-        cluster: restore.cluster.members,
-        directory: directory
-      )
-      line("  " + commands.startRestored.text)
-    }
-  }
-
-  /// Warns if only a member's `db` file was given, and the WAL beside it has later writes.
-  fileprivate func describeUnusedLog(beside layout: DataDirLayout, after index: UInt64? = nil) {
-    do {
-      guard let (path, entries) = try layout.unusedEntries(on: userFiles),
-        entries.upperBound > index ?? 0
-      else { return }
-      line(
-        "this database lacks the writes of \(DataLoss.text(ofEntries: entries)), which the WAL of "
-          + "\(shown(path)) has; name that directory to restore them, too"
-      )
-    } catch {
-      line("this database may lack writes: the WAL beside it cannot be read: \(message(of: error))")
-    }
-  }
-
-  /// Warns about alarms that are still on.
-  fileprivate func describeAlarms(_ source: CheckedDatabase) {
-    if !source.facts.alarms(after: source.report.parts?.wal).isEmpty {
-      remark("an alarm of the old cluster is on: run `etcdctl alarm disarm` once the new one runs")
-    }
-  }
-
-  /// Says why nothing is made from a database.
-  func describe(_ refusal: DatabaseRefusal) throws -> ExitStatus {
-    switch refusal {
-    case .noDatabase(let path):
-      throw UnreadableInput("\(path): no database to read; `assay verify` says what is left")
-    case .inUse(let path):
-      throw UnreadableInput(
-        "\(path): in use; stop etcd first, or read what `etcdctl snapshot save` writes"
-      )
-    case .damaged(let finding):
-      line("nothing was written, because the database is damaged:")
-      for text in finding.lines(form()) { line(text) }
-      line("`assay verify PATH` lists all errors, and `assay repair PATH` plans their repair")
-      return .errorsFound
-    }
-  }
 }

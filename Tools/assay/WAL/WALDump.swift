@@ -18,10 +18,14 @@ extension Command {
 
       Passwords, password hashes and tokens are not printed. With -w json, every line is a
       JSON object.
+
+      --values adds each put in full, also those in both branches of a transaction. With
+      -w json, keys and values are in Base64.
       """,
     arguments: [dumpedPath],
     options: [
-      .writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption, .redact,
+      .writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption,
+      valuesOption, .redact,
     ],
     examples: [
       Example("wal dump demo.etcd --index 100..120", "a few entries"),
@@ -61,6 +65,8 @@ private let prefixOption = Option.text(
   "show requests with keys that have this prefix"
 )
 
+private let valuesOption = Option.flag("values", "show the whole key and value of each put")
+
 private func dump(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   if arguments.texts(kindOption) == ["list"] {
     for kind in RequestKind.allCases { output.line(kind.rawValue) }
@@ -71,6 +77,8 @@ private func dump(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   guard !path.isEmpty else { throw UsageError("missing argument PATH") }
   path = try arguments.located(dumpedPath)
   let filter = try RecordFilter(arguments)
+  let showsValues = arguments.has(valuesOption)
+  if showsValues { try arguments.refuse([.redact], with: "--values") }
   let disk = userFiles
   let directory = try WALDirectory.find(disk, at: path)
   let printer = DumpPrinter(output, arguments.writeOut)
@@ -82,7 +90,9 @@ private func dump(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
     switch step {
     case .record(let record):
       let decoded = LogRecord(record, in: window, redaction: output.redaction)
-      if filter.matches(decoded) { printer.show(decoded, of: segment) }
+      if filter.matches(decoded) {
+        printer.show(decoded, of: segment, puts: showsValues ? decoded.puts : nil)
+      }
     case .damage(let damage): printer.show(damage, of: segment)
     case .skipped(let range): printer.show(skipped: range, of: segment)
     case .end, .needs: break

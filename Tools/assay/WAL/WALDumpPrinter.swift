@@ -23,10 +23,10 @@ struct DumpPrinter {
     )
   }
 
-  /// Prints a record.
-  func show(_ record: LogRecord, of segment: SegmentFile) {
+  /// Prints a record, and below it some of its puts.
+  func show(_ record: LogRecord, of segment: SegmentFile, puts: [PutRequest]?) {
     guard writeOut != .json else {
-      showJSON(record, of: segment)
+      showJSON(record, of: segment, puts: puts)
       return
     }
     output.line(
@@ -40,6 +40,10 @@ struct DumpPrinter {
         record.crcState.rawValue
       ) + record.description
     )
+    for put in puts ?? [] {
+      output.line("      key   " + printable(put.key, limit: .max))
+      output.line("      value " + printable(put.value, limit: .max))
+    }
   }
 
   /// Prints damage.
@@ -108,7 +112,7 @@ struct DumpPrinter {
 }
 
 extension DumpPrinter {
-  private func showJSON(_ record: LogRecord, of segment: SegmentFile) {
+  private func showJSON(_ record: LogRecord, of segment: SegmentFile, puts: [PutRequest]?) {
     showJSON(record.kind.name, segment, record.offset) { writer in
       writer.field("length", record.frameByteCount)
       writer.field("term", record.term)
@@ -117,6 +121,12 @@ extension DumpPrinter {
       writer.field("crc", record.crc)
       writer.field("crcState", record.crcState.rawValue)
       writer.field("description", record.description)
+      guard let puts else { return }
+      writer.objects("puts", puts) { writer, put in
+        writer.field("key", Base64.encode(put.key))
+        writer.field("value", Base64.encode(put.value))
+        writer.field("lease", put.lease)
+      }
     }
   }
 

@@ -128,7 +128,7 @@ struct ClusterSurvey {
     let compared = comparison.flatMap { _ in outage.compared(site) }
     // The directory is of a history that is given up.
     guard sites.contains(where: { $0.path == site.path }) else { return .lost }
-    let isUnusable = compared.map { !$0.member.isSound && site.lossOfTornTail == nil } ?? false
+    let isUnusable = compared.map { !$0.member.isSound && site.report.logEnd != .torn } ?? false
     guard site.needsRepair || isUnusable else {
       return compared?.member.standing.isMember != false ? .sound : .lost
     }
@@ -142,21 +142,10 @@ struct ClusterSurvey {
     {
       $0.offersConsistent = isOnlyVoter
     }
-    guard var offer = found else {
+    guard let offer = found else {
       return site.report.verdict == .errors || isUnusable ? .lost : .sound
     }
     let last = offer.prospect.lastIndex
-    let provesEnd =
-      comparison.map { $0.provesEnd && !$0.members.contains(where: \.hasNewLog) } ?? false
-    if !provesEnd, let torn = site.lossOfTornTail(refilledTo: last),
-      offer.grade == .whole
-    {
-      // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
-      // that is likely, and a voter must not come back without entries that it has acknowledged.
-      let isDamaged = site.report.verdict == .errors || offer.prospect.actions.count > 1
-      if isDamaged, outage.sites.count == 1, voters.count > 2 { return .lost }
-      offer.step.losses.append(torn)
-    }
     outage.repairs.keep(offer)
     guard offer.grade == .whole else { return .lost }
     if let compared, voters.count > 1,

@@ -44,10 +44,6 @@ struct FindingSteps {
     (result.impact, result.prospect) = (
       ImpactSummary(report: result).impact(of: prospect), prospect
     )
-    if offer.grade == .whole, offer.step.losses.contains(where: \.isOfTornTail) {
-      let isOnlyTorn = report.verdict != .errors && prospect.actions.count == 1
-      result.impact?.outlook = isOnlyTorn ? .mendedAfterPowerCut : .mayLose
-    }
     return result
   }
 

@@ -47,11 +47,15 @@ struct ImpactSummary {
     if worst.problem == .laterDatabase { return .other(worst.problem) }
     if worst.problem == .noSegments { return .noLog }
     if worst.problem == .snapshotFileMissing { return .snapshot }
+    if worst.problem == .ranOnTruncatedLog { return .resumedLog }
+    if worst.problem.layer == .wal, report.findings.contains(where: { $0.problem == .truncated }) {
+      return .truncatedLog
+    }
     if worst.has(.logEndsEarly) { return .shortLog }
     // Later rows on free pages do not show whether the tree is too old or the WAL too short.
-    if worst.problem == .orphanRows, case .torn = parts?.wal?.end { return .other(worst.problem) }
+    if worst.problem == .orphanRows, case .torn = parts?.wal?.tail { return .other(worst.problem) }
     if worst.has(.hasOwnSteps) || worst.has(.deletable) { return .other(worst.problem) }
-    if case .torn = parts?.wal?.end, worst.problem.layer == .wal { return .tornLog }
+    if case .torn = parts?.wal?.tail, worst.problem.layer == .wal { return .tornLog }
     guard worst.severity == .error else { return .other(worst.problem) }
     switch worst.problem.layer {
     case .wal: return .log

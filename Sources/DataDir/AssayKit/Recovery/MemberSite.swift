@@ -93,20 +93,6 @@ struct MemberSite {
     return steps ?? []
   }
 
-  /// What cutting off a torn tail may lose; nil if the log has none that a server would cut.
-  var lossOfTornTail: DataLoss? { lossOfTornTail(refilledTo: 0) }
-
-  /// Returns the same after a repair that takes the entries up to `last` from other sources.
-  func lossOfTornTail(refilledTo last: UInt64) -> DataLoss? {
-    guard let wal = parts.wal, case .torn = wal.end else { return nil }
-    let index = parts.backend?.consistentIndex
-    let isCut = report.findings.contains {
-      $0.isOne(of: [.tornTail, .tailBehindDatabase]) && $0.severity != .error
-    }
-    guard isCut || index == nil else { return nil }
-    return DataLoss(.mayBeLost, .tornWrites(after: max(wal.lastValidIndex, index ?? 0, last)))
-  }
-
   /// What a member does not get that joins with the log of this one.
   var lossOfUnloggedRows: [DataLoss] {
     report.hasUnloggedRows ? [DataLoss(.mayBeLost, .unloggedRows(of: report.path))] : []

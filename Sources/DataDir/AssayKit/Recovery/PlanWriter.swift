@@ -170,7 +170,7 @@ struct PlanWriter {
     ]
     .filter { !$0.1.isEmpty }.map { "\($0) \($1.titles)" }
     let title = parts.joined(separator: ", then ")
-    let isWhole = all.flatMap(\.losses).allSatisfy(\.isOfTornTail)
+    let isWhole = all.allSatisfy(\.losses.isEmpty)
     let hasQuorum = survey.situation.quorum == .kept
     let end =
       !isWhole

@@ -210,7 +210,7 @@ struct Rebuild {
   )] {
     guard offer.grade != .whole else { return [(offer, "", false)] }
     var found = [
-      (offer: offer, title: "keep the most data", isRaised: offer.plan?.goal.moment ?? .end != .end)
+      (offer: offer, title: "keep the most data", isRaised: offer.isOneRaisedState)
     ]
     if let kept = offer.plan?.keptHistory?.part {
       found[0].title = "keep the history of the \(kept.noun)"
@@ -218,7 +218,7 @@ struct Rebuild {
         found.append(
           (
             other, "keep the history of the \((kept == .wal ? HistoryPart.database : .wal).noun)",
-            false
+            other.isOneRaisedState
           )
         )
       }
@@ -299,4 +299,11 @@ struct Rebuild {
 
 extension HistoryPart {
   fileprivate var noun: String { self == .wal ? "WAL" : "database" }
+}
+
+extension RepairOffer {
+  /// Whether its revision jumps, and its keys are of one moment.
+  fileprivate var isOneRaisedState: Bool {
+    plan.map { $0.raisesRevision && (grade != .unproven || $0.goal.moment != .end) } ?? false
+  }
 }

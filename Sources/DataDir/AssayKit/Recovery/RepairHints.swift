@@ -24,10 +24,9 @@ struct RepairHints {
     if plan.losesData, case .repair(let steps, _) = plan.verdict {
       for case .rebuild in steps { return true }
     }
-    return site.lossOfTornTail != nil
-      || plan.losses.contains {
-        [.bucket(.members), .mixedTimes].contains($0.subject) || $0.isOfEntries
-      }
+    return plan.losses.contains {
+      [.bucket(.members), .mixedTimes].contains($0.subject) || $0.isOfEntries
+    }
   }
 
   /// How to choose, if the database and the WAL may have different histories; otherwise empty.

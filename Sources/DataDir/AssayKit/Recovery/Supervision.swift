@@ -76,7 +76,7 @@ struct Supervision {
     var changed = steps.filter(\.purpose.changesMember).compactMap(\.directory)
       .reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     // A restore raises the revision, so that clients notice by themselves.
-    let goesBack = steps.lastIndex { $0.isRepair && !$0.losses.allSatisfy(\.isOfTornTail) }
+    let goesBack = steps.lastIndex { $0.isRepair && !$0.losses.isEmpty }
     if let goesBack, apiServer == nil, !steps[goesBack].command.allWords.contains("--consistent") {
       steps[goesBack].hints.append(.restartClients)
     }

@@ -20,6 +20,9 @@ extension StartSequence {
     return
       findings
       .filter { $0.severity == .error && !$0.mattersOnlyAtStart && !$0.has(.isAlarm) }
+      // The database has what these have cut off, as far as any file shows.
+      .filter { $0.problem != .ranOnTruncatedLog }
+      .filter { $0.problem != .truncated || consistentIndex <= log.lastIndex }
       .min { $0.problem.evidence.stage < $1.problem.evidence.stage }
       .map { finding in
         isInLastSegment(finding) ? .endOfLog(after: log.lastIndex) : .damagedData(finding.problem)
@@ -28,6 +31,7 @@ extension StartSequence {
 
   /// Whether a finding is about damage to the segment at whose end the server continues the log.
   private func isInLastSegment(_ finding: Finding) -> Bool {
+    if finding.problem == .truncated { return true }
     guard finding.has(.stopsReading), let last = parts.wal?.segments.last else { return false }
     return finding.place.file?.hasSuffix(last.name) == true
   }

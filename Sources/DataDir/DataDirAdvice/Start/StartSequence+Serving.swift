@@ -37,6 +37,7 @@ extension StartSequence {
     }
     for finding in findings where finding.has(.panicsWhenApplied) {
       guard let index = finding.place.index, isApplied(index, log) else { continue }
+      if finding.problem == .stateAsEntry { throw .panics("either EntryNormal or EntryConfChange") }
       throw .panics(
         finding.isOne(of: [.payloadUndecodable]) ? "unmarshal should never fail" : "unmarshal"
       )

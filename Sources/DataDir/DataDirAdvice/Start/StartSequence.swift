@@ -54,9 +54,6 @@ struct StartSequence {
       try restoreContent(hasSnapshot: snapshot != nil)
       try applyEntries(log)
       let outcome = serve(log, members, owner: owner, consistentIndex: index)
-      if outcome == .servesAll, case .torn = parts.wal?.end {
-        assumptions.append(.harmlessTear(after: max(log.lastIndex, index)))
-      }
       if findings.contains(where: { $0.problem == .diskFull }) { assumptions.append(.freeSpace) }
       return outcome
     } catch {

@@ -14,7 +14,7 @@ extension DirectoryParts {
   /// - Parameter records: The member lists of the other directories.
   /// - Returns: Whether the member has lost its files.
   package func wasWiped(accordingTo records: [MemberRecord]) -> Bool {
-    guard let wal, let id = wal.metadata?.nodeID, wal.end == .clean, wal.restorePoint == nil,
+    guard let wal, let id = wal.metadata?.nodeID, wal.tail == .clean, wal.restorePoint == nil,
       wal.snapshots.allSatisfy({ $0.snapshot.index == 0 }), backend?.rowCount ?? 0 == 0,
       wal.termRuns.allSatisfy({ $0.term <= 1 }),
       wal.hardState?.term ?? 0 <= 1 || wal.hardState?.vote != 0 && !wal.termRuns.isEmpty
@@ -76,7 +76,7 @@ extension TargetReport {
 
   /// Whether the files are as a new member leaves them before it has applied its first entry.
   private var waitsForMemberList: Bool {
-    guard let parts, parts.wal?.end == .clean, parts.layout.database != nil else { return false }
+    guard let parts, parts.wal?.tail == .clean, parts.layout.database != nil else { return false }
     return parts.backend?.isUnused ?? true
       && findings.filter { $0.severity == .error }.map(\.problem) == [.noVoter]
   }

@@ -73,7 +73,7 @@ extension BackendFacts {
   }
 
   private func isInterrupted(_ wal: WALReport) -> Bool {
-    wal.end != .clean || !newerOrphans.isEmpty
+    wal.tail != .clean || !newerOrphans.isEmpty
   }
 
   /// Returns the lowest raft index that can have written the newest row outside any leaf page.

@@ -83,7 +83,7 @@ extension CrossCheck {
     )
     if let missing = MissingEntries(wal, consistentIndex: index) {
       // If the log ends in damage, that finding reports the missing entries.
-      guard case .clean = wal.end else { return }
+      guard case .clean = wal.tail else { return }
       add(
         .indexBeyondLog,
         at: place,

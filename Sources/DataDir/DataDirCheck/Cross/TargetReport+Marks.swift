@@ -7,13 +7,10 @@ extension TargetReport {
   /// Whether a server had the files open, and so may have gone on since they were read.
   package var isRunning: Bool { findings.contains { $0.problem == .inUse } }
 
-  /// Whether the WAL ends before an entry that another file shows, or is torn beside other damage.
-  ///
-  /// Nothing then tells how many entries the member has lost.
-  package var mayLackEnd: Bool {
-    guard let wal = parts?.wal else { return true }
-    return marks(isAlone: false).contains { $0 > wal.lastKnownIndex }
-      || wal.end != .clean && (verdict == .errors || parts?.backend == nil)
+  /// How the WAL ends; nil without a segment.
+  package var logEnd: WALEnd? {
+    guard let wal = parts?.wal, !wal.segments.isEmpty else { return nil }
+    return wal.end(isBehind: marks(isAlone: false).contains { $0 > wal.lastKnownIndex })
   }
 
   /// Indexes of entries that are known to have existed.

@@ -13,6 +13,8 @@ package struct HashedEntry: BitwiseCopyable, Sendable {
   package var isUnique: Bool
   /// Whether it is a put that only an alarm or a missing permission can refuse.
   package var isCertainPut = false
+  /// Length of its frame in the WAL; 0 in a digest.
+  package var frameByteCount: UInt32 = 0
 
   /// Describes an entry of a digest.
   package init(index: UInt64, term: UInt64, hash: UInt64, isUnique: Bool) {

@@ -162,6 +162,11 @@ package struct TargetReport: Sendable {
     findings = (findings + more).ordered { $0.isBefore($1) }
   }
 
+  /// Removes findings that another one explains.
+  mutating func remove(where isExplained: (Finding) -> Bool) {
+    findings.removeAll(where: isExplained)
+  }
+
   /// Changes each finding, but not their order.
   package mutating func revise(_ change: (inout Finding) -> Void) {
     for position in findings.indices { change(&findings[position]) }

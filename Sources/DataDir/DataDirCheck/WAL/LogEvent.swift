@@ -1,6 +1,6 @@
 package import EtcdMessages
 package import Findings
-internal import WALFormat
+package import WALFormat
 
 /// Consecutive entries of one term in a segment.
 package struct EntryRun: Equatable, Sendable {
@@ -38,9 +38,19 @@ package struct DamagedPlace: Equatable, Sendable {
   var isTorn = false
 
   /// Whether only one 8-byte word after the end of the log is not zero, such as by flipped bits.
-  var isStray: Bool {
-    guard case .bytesAfterEnd(let firstNonzero) = first.kind else { return false }
-    return end - (firstNonzero - firstNonzero % 8) <= 8
+  var isStray: Bool { first.isStray(upTo: end) }
+
+  /// Whether an entry may have been among its bytes.
+  var mayHideEntry: Bool {
+    !(isStray && !recordsFollow) && (damageCount > 1 || first.hiddenEntryCount(upTo: end) != 0)
+  }
+}
+
+extension Damage {
+  /// Returns whether the bytes up to an offset are zeros, but for the last word.
+  package func isStray(upTo end: Int) -> Bool {
+    guard case .bytesAfterEnd(let firstNonzero) = kind else { return false }
+    return end > firstNonzero && end - (firstNonzero - firstNonzero % 8) <= 8
   }
 }
 
@@ -101,6 +111,9 @@ struct ScannedSegment: Sendable {
   /// Tells whether the damage can be a torn write; nil without damage.
   var write: UnfinishedWrite?
 
+  /// What follows its last write.
+  var rest: WALEnd.Rest
+
   /// The scan to use if this is the last segment.
   ///
   /// A torn write ends it: of what follows, only the first damage is kept.
@@ -114,5 +127,17 @@ struct ScannedSegment: Sendable {
     scan.summary.end = .damaged
     scan.summary.damageCount = whole.summary.damageCount
     return scan
+  }
+}
+
+extension SegmentScan {
+  /// Index of its last entry, or else of the last one before it.
+  var lastIndex: UInt64 {
+    var last = max(summary.firstIndexInName, 1) - 1
+    for event in events {
+      if case .entries(let run) = event { last = run.lastIndex }
+      if case .snapshot(let snapshot, _) = event { last = max(last, snapshot.index) }
+    }
+    return last
   }
 }

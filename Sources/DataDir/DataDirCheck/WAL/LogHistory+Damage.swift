@@ -1,3 +1,4 @@
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
@@ -13,7 +14,8 @@ extension LogHistory {
   ///
   /// The records before it have been joined already.
   mutating func take(_ place: DamagedPlace, isLast: Bool) {
-    passDamage()
+    isAfterDamage = true
+    if place.mayHideEntry { report.entries.takeDamage() }
     if report.soundPart == nil {
       report.soundPart = SoundPart(
         file: segmentName,
@@ -36,7 +38,7 @@ extension LogHistory {
       add(place, .bytesAfterEnd, expected: "zeros up to the end of the file")
       return
     }
-    report.end = .corrupt(file: segmentName, offset: place.first.offset)
+    report.tail = .corrupt(file: segmentName, offset: place.first.offset)
     if corruptionEvidence == .head {
       addHeadDamage(place.first, observed: observed(place), at: place.first.offset)
     } else if case .crcMismatch = place.first.kind {
@@ -59,11 +61,11 @@ extension LogHistory {
     let offset = place.first.offset
     let commit = report.hardState?.commit ?? 0
     let lastIndex = report.lastValidIndex
-    report.hasRecordsBehindTear = place.recordsFollow
+
     let isWiped = if case .bytesAfterEnd = place.first.kind { true } else { false }
     if commit > lastIndex {
       report.isWhole = false
-      report.end = .corrupt(file: segmentName, offset: offset)
+      report.tail = .corrupt(file: segmentName, offset: offset)
       add(
         place,
         .committedTail,
@@ -73,7 +75,7 @@ extension LogHistory {
       return
     }
     if !isWiped || place.recordsFollow {
-      report.end = .torn(file: segmentName, offset: offset)
+      report.tail = .torn(file: segmentName, offset: offset)
     }
     if let missing = MissingEntries(report, consistentIndex: consistentIndex) {
       report.isWhole = false
@@ -84,7 +86,7 @@ extension LogHistory {
         expected: missing.expected,
         consequence: missing.consequence
       )
-    } else if case .clean = report.end {
+    } else if case .clean = report.tail {
       add(place, .bytesAfterEnd, expected: "zeros up to the end of the file")
     } else {
       add(
@@ -180,7 +182,7 @@ extension LogHistory {
 
   /// The consequence of a torn tail, with the releases that do not cut it off themselves.
   private func consequence(ofTorn damage: Damage) -> String {
-    let text = Problem.tornConsequence(after: report.lastValidIndex)
+    let text = Problem.tornTail.consequence
     guard case .beyondEnd(let byteCount, _) = damage.kind else { return text }
     return text + "; "
       + (byteCount < 10 << 20 ? "3.5.5 and 3.5.6" : "3.4.10 to 3.4.45 and 3.5.0 to 3.5.6")

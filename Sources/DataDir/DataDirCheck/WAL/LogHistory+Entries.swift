@@ -48,6 +48,7 @@ extension LogHistory {
 
   private mutating func checkTerm(_ run: EntryRun) {
     guard let last = report.entries.term(before: run.firstIndex), run.term < last else { return }
+    report.unusableIndexes.append(run.firstIndex)
     add(
       .termBackwards,
       at: run.offset,

@@ -56,7 +56,7 @@ extension LogHistory {
 
   /// Reports missing metadata, of the whole log or of single segments.
   mutating func finishMetadata() {
-    if firstMetadata == nil, !report.segments.isEmpty, report.isWhole, report.end == .clean {
+    if firstMetadata == nil, !report.segments.isEmpty, report.isWhole, report.tail == .clean {
       add(.metadataMissing, at: 0, observed: "none in the WAL", expected: "one in every segment")
     }
     guard firstMetadata != nil else { return }
@@ -116,7 +116,7 @@ extension LogHistory {
   /// `damage` is nil if the segment ends, or is zero, where records of the head should follow.
   mutating func addHeadDamage(_ damage: Damage?, observed: String, at offset: Int) {
     report.isWhole = false
-    report.end = .corrupt(file: segmentName, offset: offset)
+    report.tail = .corrupt(file: segmentName, offset: offset)
     add(
       .headDamaged,
       at: offset,

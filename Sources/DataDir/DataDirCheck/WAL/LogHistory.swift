@@ -71,6 +71,7 @@ struct LogHistory {
     let isLast = report.segments.count == segmentCount - 1
     corruptionEvidence = segment.write?.corruptionEvidence
     join(isLast ? segment.asLast : segment.whole, isLast: isLast)
+    report.rest = segment.rest
     entryCount += segment.whole.entryCount
   }
 
@@ -121,11 +122,10 @@ struct LogHistory {
         // The first record after a wrong seed fails for the same reason.
         if headIsWrong, place.first.offset == scan.headEnd { continue }
         take(place, isLast: isLast)
-      case .defect(let finding):
-        collector.add(finding)
-        if finding.has(.panicsWhenRead) { passDamage() }
+      case .defect(let finding): take(defect: finding)
       }
     }
+
     if !segmentHasMetadata, !hasFinding, scan.summary.recordCount > 0 {
       filesWithoutMetadata.append(file)
     }
@@ -142,6 +142,18 @@ struct LogHistory {
     report.recentPuts.removeFirst(max(0, report.recentPuts.count - RecentPut.keptCountMax))
     report.mutationCount += scan.mutationCount
     report.certainPutCount += scan.certainPutCount
+  }
+
+  /// Takes a finding about a record whose checksum is right.
+  private mutating func take(defect finding: Finding) {
+    collector.add(finding)
+    if finding.has(.panicsWhenRead) { passDamage() }
+    if finding.problem == .entryUnread { report.isWhole = false }
+    let isHole = finding.has(.panicsWhenApplied) || finding.problem == .entryUnread
+    // The index in a hard state is that of another record, which may be intact.
+    if isHole, finding.problem != .stateAsEntry, let index = finding.place.index {
+      report.unusableIndexes.append(index)
+    }
   }
 
   /// Reports what is known only after the last segment.

@@ -94,7 +94,8 @@ extension WALReport {
     return count
   }
 
-  private func path(of segment: SegmentSummary) -> String {
+  /// Returns the path of a segment, as findings name it.
+  func path(of segment: SegmentSummary) -> String {
     directory.isEmpty ? segment.name : directory + "/" + segment.name
   }
 }

@@ -3,7 +3,7 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
-internal import WALFormat
+package import WALFormat
 
 extension SegmentScanner {
   /// Adds an entry to a run, validates its payload, and keeps it if a later check needs it.
@@ -19,6 +19,16 @@ extension SegmentScanner {
     }
     append(entry, record)
     write?.takeEntry(index: entry.index, at: record.offset)
+    guard !entry.isHardState(in: record) else {
+      let observed = "an entry of type \(entry.type.rawValue) without data"
+      return add(
+        .stateAsEntry,
+        record,
+        index: entry.index,
+        observed: observed,
+        expected: "a hard state"
+      )
+    }
     let payload = data.extracting(entry.data ?? 0..<0)
     do throws(ProtoError) {
       let kind = try EntryPayload.validate(payload, type: entry.type)
@@ -28,6 +38,15 @@ extension SegmentScanner {
       }
       // An entry with index 0 belongs to no run.
       if kind.isKept, entry.index > 0 { try keep(payload, entry, kind, record) }
+    } catch  where error.isTooDeep {
+      if entry.index <= consistentIndex ?? 0 { scan.mutationCount += 1 }
+      add(
+        .entryUnread,
+        record,
+        index: entry.index,
+        observed: error.description,
+        expected: "a request"
+      )
     } catch {
       add(
         .payloadUndecodable,
@@ -157,10 +176,18 @@ extension SegmentScanner {
   mutating func takeSnapshot(_ data: RawSpan, _ record: DecodedRecord) {
     flush()
     write?.takeOther(.snapshot, at: record.offset)
+    if record.isInPlaceOfMetadata { return }
     do throws(ProtoError) {
       scan.events.append(.snapshot(try WALSnapshot(decoding: data), offset: record.offset))
     } catch {
       add(.recordUndecodable, record, observed: error.description, expected: "walpb.Snapshot")
     }
   }
+}
+
+extension DecodedRecord {
+  /// Whether it is the second record of its segment.
+  ///
+  /// The type has no checksum, and the ids of the metadata would decode as the index of a snapshot.
+  package var isInPlaceOfMetadata: Bool { offset == 16 }
 }

@@ -32,6 +32,14 @@ struct SegmentScanner {
   private var place: DamagedPlace?
   /// Offset of the first damage; nil without damage.
   private(set) var firstDamage: Int?
+  private var lastDamage: Damage?
+  private var rest = WALEnd.Rest.zeros
+  /// Whether etcd begins no next segment after the last record, even if that has filled this one.
+  ///
+  /// It decides by the bytes that it has flushed before, and buffers up to 128 KiB.
+  private var staysInSegment = false
+  /// Offset after the last hard state, with which a write ends.
+  private var writeStart = 0
   private var defectCount = 0
 
   /// Creates a scanner for a segment.
@@ -67,7 +75,7 @@ struct SegmentScanner {
 
   /// The result of the whole segment.
   var result: ScannedSegment {
-    ScannedSegment(whole: scan, beforeDamage: beforeDamage, write: write)
+    ScannedSegment(whole: scan, beforeDamage: beforeDamage, write: write, rest: rest)
   }
 
   private mutating func take(_ step: DecoderStep, _ window: RawSpan) {
@@ -80,6 +88,7 @@ struct SegmentScanner {
       if write == nil { beginDamage() }
       write?.take(damage)
       firstDamage = firstDamage ?? damage.offset
+      lastDamage = damage
       if place == nil {
         place = DamagedPlace(first: damage, end: damage.offset)
       } else {
@@ -89,6 +98,7 @@ struct SegmentScanner {
       place?.end = range.upperBound
       write?.skip(byteCount: range.count)
     case .end(let end):
+      rest = rest(at: end)
       closePlace(recordsFollow: false)
       flush()
       scan.summary.end = end
@@ -97,9 +107,25 @@ struct SegmentScanner {
     }
   }
 
+  /// Returns what follows the last write.
+  private func rest(at end: SegmentEnd) -> WALEnd.Rest {
+    let (byteCount, reserve) = (scan.summary.byteCount, SegmentEncoder.segmentByteCount)
+    let stop: WALEnd.Rest = byteCount < reserve ? .short : .full
+    if end == .endOfFile, byteCount >= reserve, staysInSegment { return .zeros }
+    guard scan.summary.validByteCount < reserve, end != .endOfFile else { return stop }
+    guard end == .damaged, let place, let lastDamage else { return .zeros }
+    // A write across the end of the reserve may be torn before the file has grown enough.
+    if lastDamage.endsWithFile { return byteCount >= reserve ? .zeros : .short }
+    return byteCount - place.end >= FrameHeader.byteCount ? .zeros : stop
+  }
+
   private mutating func take(_ record: DecodedRecord, _ window: RawSpan) {
     scan.summary.recordCount += 1
     scan.summary.validByteCount = record.end
+    staysInSegment =
+      record.kind == .snapshot
+      || record.offset < SegmentEncoder.segmentByteCount && record.end - writeStart < 128 << 10
+    if record.kind == .state { writeStart = record.end }
     if firstDamage == nil { scan.soundCRC = record.crc }
     if let framingError = record.framingError { add(framingError, record) }
     let data = window.extracting(record.data ?? 0..<0)
@@ -125,11 +151,9 @@ extension SegmentScanner {
   /// Keeps the result before the first damage.
   private mutating func beginDamage() {
     beforeDamage = scan
-    var lastIndex = max(scan.summary.firstIndexInName, 1) - 1
-    for case .entries(let run) in scan.events { lastIndex = run.lastIndex }
     write = UnfinishedWrite(
       isInHead: scan.summary.isHeadIncomplete,
-      lastIndex: lastIndex,
+      lastIndex: scan.lastIndex,
       state: state?.value
     )
   }
@@ -183,5 +207,17 @@ extension SegmentScanner {
     scan.events.append(
       .defect(Finding(problem, at: place, observed: observed, expected: expected))
     )
+  }
+}
+
+extension Damage {
+  /// Whether the file ends inside a frame whose first bytes are as a server writes them.
+  fileprivate var endsWithFile: Bool {
+    switch kind {
+    case .partialHeader, .beyondEnd: isTorn
+    case .tooLong, .wrongPadding, .undecodable, .crcMismatch, .chainBreak, .unknownType,
+      .bytesAfterEnd:
+      false
+    }
   }
 }

@@ -20,7 +20,9 @@ package enum WALCheck {
     let scan = WALScan(fileSystem: fileSystem, directory: directory, displayPrefix: "")
     let wal = try scan.run(runner: runner, progress: progress)
     var report = TargetReport(path: path, kind: .walDir)
-    report.add(wal.findings + [wal.segmentFinding()].compactMap { $0 })
+    // Without the database, nothing tells whether a server is about to begin the next segment.
+    let truncation = wal.rest == .full ? nil : Truncation.finding(of: wal)
+    report.add(wal.findings + [wal.segmentFinding(), truncation].compactMap { $0 })
     report.summaries = [(.wal, wal.summaryLine)]
     report.facts.walFirstIndex = wal.firstIndex
     report.facts.walLastIndex = wal.lastIndex

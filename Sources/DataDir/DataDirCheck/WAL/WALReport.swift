@@ -75,6 +75,13 @@ package struct LoggedEntry: Sendable {
   package var term: UInt64
   /// The request.
   package var payload: EntryPayload
+
+  /// Creates an entry.
+  package init(index: UInt64, term: UInt64, payload: EntryPayload) {
+    self.index = index
+    self.term = term
+    self.payload = payload
+  }
 }
 
 /// Place of a client's v2 request, one that is not about members or the cluster version.
@@ -94,8 +101,8 @@ package struct ClientV2Request: Equatable, Sendable {
   }
 }
 
-/// How the last segment ends.
-package enum WALEnd: Equatable, Sendable {
+/// What a server finds after the last valid record; ``WALEnd`` tells what may be missing there.
+package enum WALTail: Equatable, Sendable {
   /// At the end of a record, or in preallocated zeros.
   case clean
   /// In a torn write; etcd's own repair cuts it off.
@@ -150,16 +157,24 @@ package struct WALReport: Sendable {
   package var recordCount = 0
   /// Bytes read.
   package var byteCount = 0
-  /// How the log ends.
-  package var end: WALEnd = .clean
-  /// Whether records can be read after the torn write.
-  package var hasRecordsBehindTear = false
+  /// What follows the last valid record.
+  package var tail: WALTail = .clean
+  /// What the last segment has after its last write.
+  package var rest = WALEnd.Rest.zeros
+  /// The last entry before a truncation, if etcd has gone on from there; otherwise nil.
+  package var resumedIndex: UInt64?
+  /// The entries that etcd has logged after that truncation, and has skipped as applied already.
+  package var skippedIndexes: ClosedRange<UInt64>?
+  /// The entries whose checksum is right, and whose request cannot be read or applied.
+  package var unusableIndexes: [UInt64] = []
   /// The part before the first damage; nil without damage.
   package var soundPart: SoundPart?
   /// What a server reads of each segment, in name order.
   package var traces: [SegmentTrace] = []
   /// Names of files in the directory that are not segments.
   package var foreignNames: [String] = []
+  /// Names of the other files in the directory that have records, such as `.broken` copies.
+  package var strayNames: [String] = []
   /// What a digest says of the entries before the valid ones, which ``entries`` then lacks.
   var digestedCommitBeforeSnapshot: UInt64?
   /// Whether nothing is damaged or missing, so that the report has everything that was written.
@@ -178,13 +193,6 @@ package struct WALReport: Sendable {
   package var commitBeforeSnapshot: UInt64? {
     digestedCommitBeforeSnapshot ?? entries.commitBeforeSnapshot
   }
-  /// Names of the copies that etcd or a repair has made before it cut a segment.
-  package var brokenNames: [String] { foreignNames.filter { LogFileKind($0) == .broken } }
-  /// Whether the last segment is full; a server then begins the next one at once.
-  package var endsWithFullSegment: Bool {
-    end == .clean && segments.last?.validByteCount ?? 0 >= SegmentEncoder.segmentByteCount
-  }
-
   /// The term of an entry; nil if the log does not have it.
   ///
   /// - Complexity: O(log *n*) in the number of runs
@@ -196,8 +204,8 @@ package struct WALReport: Sendable {
   }
 }
 
-extension WALEnd {
-  /// Whether entries after the end may be lost.
+extension WALTail {
+  /// Whether it is damage that a server does not cut off.
   package var isCorrupt: Bool { if case .corrupt = self { true } else { false } }
 }
 
@@ -207,7 +215,7 @@ extension WALReport {
   /// After damage, it is certain only if its commit index is higher than that of the last hard state
   /// before the damage. Otherwise a newer one may have been damaged.
   package var isHardStateCertain: Bool {
-    guard let hardState, !end.isCorrupt else { return false }
+    guard let hardState, !tail.isCorrupt, rest == .zeros || rest == .shortened else { return false }
     return soundPart.map { hardState.commit > $0.commit } ?? true
   }
 

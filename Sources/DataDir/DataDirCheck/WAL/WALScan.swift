@@ -88,9 +88,14 @@ package struct WALScan: Sendable {
       runner.pipe({ scanInOrder(progress, $0) }, consume: consume)
     }
     if let failure { throw failure }
-    history.report.foreignNames = directory.others
     history.finish()
-    return history.report
+    var report = history.report
+    try StrayFiles(directory, on: fileSystem).complete(&report)
+    // What the cut has left of a record is no torn write.
+    if report.rest == .short || report.rest == .full {
+      report.findings.removeAll { $0.isOne(of: [.tornTail, .tailBehindDatabase, .committedTail]) }
+    }
+    return report
   }
 
   /// A message from the reader thread to the consumer.

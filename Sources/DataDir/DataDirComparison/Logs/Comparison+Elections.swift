@@ -44,7 +44,7 @@ extension Comparison {
     }
     // A member with a torn tail may have had the entries. Members that never had them are another
     // history, unless the others are a quorum that can replace them.
-    let intact = starting.filter { members[$0].isSound && members[$0].log?.end == .clean }
+    let intact = starting.filter { members[$0].isSound && members[$0].log?.tail == .clean }
     let behindCount = behind.count { grouping.standings[$0] == .voter }
     if !holders.isEmpty, !elections(among: intact).isEmpty,
       grouping.roster.voters.count - behindCount < grouping.roster.quorumCount

@@ -20,8 +20,13 @@ extension Comparison {
   /// - Parameters:
   ///   - last: The index of that entry.
   ///   - trusted: The members and databases that are of the cluster's history.
+  ///   - log: What their WALs show.
   /// - Throws: `FileError` if a file can no longer be read.
-  mutating func checkLaterCommits(after last: UInt64, in trusted: [ComparedMember]) throws {
+  mutating func checkLaterCommits(
+    after last: UInt64,
+    in trusted: [ComparedMember],
+    _ log: ClusterLog
+  ) throws {
     // The report on a single member has these signs already.
     guard rivals.isEmpty, grouping.roster.members.count > 1 else { return }
     guard !members.contains(where: \.isOutdated) else {
@@ -38,7 +43,8 @@ extension Comparison {
       revision: base?.database?.revision ?? (isFounding ? 1 : .max),
       applied: base?.appliedIndex ?? 0,
       last: last,
-      in: logs.map(\.reader)
+      in: logs.map(\.reader),
+      log
     )
     for position in members.indices
     where faults[position] == nil && !members[position].isRunning

@@ -12,8 +12,7 @@ extension Comparison {
   /// Reads the logs of the cluster, if there are several.
   mutating func readLogs() throws(FileError) {
     for position in grouping.positions where grouping.positions.count > 1 {
-      guard let wal = members[position].log else { continue }
-      logs[position] = ComparedLog(try members[position].reader.log(), wal)
+      if members[position].log != nil { logs[position] = try members[position].reader.log() }
     }
   }
 

@@ -1,4 +1,6 @@
 internal import DataDirCheck
+internal import DataDirReading
+internal import Histories
 
 /// Result of comparing the logs of two directories of one cluster.
 enum LogAgreement: Equatable, Sendable {
@@ -25,22 +27,28 @@ extension LogAgreement {
   /// - Complexity: O(*n*) in the entries that both hold
   init(
     _ one: ComparedMember,
-    _ own: ComparedLog,
+    _ own: HashedLog,
     _ other: ComparedMember,
-    _ theirs: ComparedLog
+    _ theirs: HashedLog
   ) {
-    guard let left = own.indexes, let right = theirs.indexes, left.overlaps(right)
-    else {
+    // The entries before a snapshot of the leader may never have been committed.
+    let start = max(one.log?.entries.baseIndex ?? 0, other.log?.entries.baseIndex ?? 0)
+    let common = own.entries.after(start).compactMap { entry in
+      theirs.entry(at: entry.index).map { (index: entry.index, isSame: entry.isSame(as: $0)) }
+    }
+    guard let first = common.first, let last = common.last else {
       self = .apart
       return
     }
-    let common = left.clamped(to: right)
-    guard let index = common.first(where: { !own.agrees(with: theirs, at: $0) }) else {
-      self = .same(common)
+    guard let index = common.first(where: { !$0.isSame })?.index else {
+      self = .same(first.index...last.index)
       return
     }
-    let agreesAgain = (index...common.upperBound).contains { own.agrees(with: theirs, at: $0) }
-    let terms = (one.log?.term(at: index), other.log?.term(at: index))
+    // A hole may hide the entries that have replaced these, so nothing behind it counts.
+    let end = (own.runs + theirs.runs).filter { $0.contains(index) }.map(\.upperBound).min() ?? .max
+    let agreesAgain = common.contains { $0.index > index && $0.index <= end && $0.isSame }
+
+    let terms = (own.term(at: index), theirs.term(at: index))
     guard !agreesAgain, let ownTerm = terms.0, let otherTerm = terms.1, ownTerm != otherTerm else {
       self = .conflict(at: index)
       return

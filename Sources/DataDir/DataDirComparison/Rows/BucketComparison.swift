@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -44,7 +45,7 @@ struct BucketComparison: Sendable {
   ///   - start: The lower consistent index.
   ///   - log: A log that has every entry after it.
   ///   - entries: The entries of that log.
-  init(after start: UInt64, _ log: WALReport, _ entries: ComparedLog) {
+  init(after start: UInt64, _ log: WALReport, _ entries: HashedLog) {
     var changed = Set(entries.leases(changedAfter: start).map(Subject.lease))
     for entry in log.keptEntries where entry.index > start {
       if let subject = Self.subject(of: entry.payload.kind) { changed.insert(subject) }

@@ -1,4 +1,5 @@
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import Histories
@@ -168,7 +169,7 @@ extension Comparison {
         return false
       }
       // Index before the first entry.
-      let first = logs[position]?.indexes?.lowerBound
+      let first = logs[position]?.entries[log.entries.indexes ?? 0...0].first?.index
       let base = first.map { $0 - 1 } ?? members[position].lastEntry.index
       return base <= start && members[position].lastEntry.index >= end
         && tails[position] ?? .max > end

@@ -42,6 +42,12 @@ package struct LogRecord: Sendable {
     }
   }
 
+  /// The puts that the entry asks for, in any branch of a transaction.
+  package var puts: [PutRequest] {
+    guard case .request(let request)? = payload else { return [] }
+    return request.puts
+  }
+
   private mutating func decode(_ data: RawSpan, _ redaction: Redaction) throws(ProtoError) {
     switch kind {
     case .metadata:

@@ -249,6 +249,9 @@ package struct ValidEntries: Equatable, Sendable {
     return effect
   }
 
+  /// Whether damage that may hide entries follows the last entry.
+  package var endsInHole: Bool { isAfterDamage }
+
   /// Notes that records could not be read, so that entries may be missing here.
   package mutating func takeDamage() { isAfterDamage = true }
 
@@ -326,6 +329,11 @@ extension EntryView {
   package func isProven(by record: DecodedRecord) -> Bool {
     guard record.crcState != .reseeded else { return false }
     return type == .normal || data != nil && (type == .confChange || type == .confChangeV2)
+  }
+
+  /// Whether these are the intact bytes of a hard state, in a record with a damaged type.
+  package func isHardState(in record: DecodedRecord) -> Bool {
+    record.crcState != .reseeded && type != .normal && data == nil
   }
 }
 

@@ -1,3 +1,4 @@
+internal import DataDirReading
 internal import Environment
 
 /// Small changes to the files of a directory, which can be checked before any file is written.
@@ -10,18 +11,10 @@ struct FileChanges: Equatable, Sendable {
     var bytes: [UInt8]
   }
 
-  /// Parts of another file that replace the bytes at the same offsets.
-  struct Overlay: Equatable, Sendable {
-    /// Path of that file.
-    var path: String
-    /// The parts, in ascending order.
-    var ranges: [Range<Int>]
-  }
-
-  /// Parts of other files, by the path that gets them.
-  var overlays: [String: Overlay] = [:]
   /// Sizes that files are cut to, by path.
   var cuts: [String: Int] = [:]
+  /// Offsets from which on a segment has only zeros, by path.
+  var erasures: [String: Int] = [:]
   /// Paths of files and directories that are left out.
   var hidden: Set<String> = []
   /// New bytes, by path.
@@ -35,8 +28,8 @@ struct FileChanges: Equatable, Sendable {
   /// Adds other changes; they replace earlier ones of the same file.
   mutating func add(_ other: FileChanges) {
     cuts.merge(other.cuts) { $1 }
+    erasures.merge(other.erasures) { $1 }
     hidden.formUnion(other.hidden)
-    overlays.merge(other.overlays) { $1 }
     patches.merge(other.patches) { $1 }
     substitutes.merge(other.substitutes) { $1 }
   }
@@ -54,7 +47,6 @@ struct ChangedView: FileSystem {
   func status(_ path: String) throws(FileError) -> FileStatus {
     if changes.hidden.contains(path) { throw .notFound(path: path) }
     var status = try base.status(changes.substitutes[path] ?? path)
-    status.byteCount = max(status.byteCount, changes.overlays[path]?.ranges.last?.upperBound ?? 0)
     if let cut = changes.cuts[path] { status.byteCount = min(status.byteCount, cut) }
     return status
   }
@@ -69,9 +61,7 @@ struct ChangedView: FileSystem {
     for var entry in isNew ? [] : try base.list(path)
     where !changes.hidden.contains(prefix + entry.name) {
       let file = prefix + entry.name
-      if changes.substitutes[file] != nil || changes.cuts[file] != nil
-        || changes.overlays[file] != nil
-      {
+      if changes.substitutes[file] != nil || changes.cuts[file] != nil {
         entry.status = try status(file)
       }
       entries.append(entry)
@@ -87,10 +77,9 @@ struct ChangedView: FileSystem {
 
   func open(_ path: String) throws(FileError) -> any ReadableFile {
     if changes.hidden.contains(path) { throw .notFound(path: path) }
-    var file = try base.open(changes.substitutes[path] ?? path)
-    if let overlay = changes.overlays[path] {
-      file = OverlaidFile(base: file, other: try base.open(overlay.path), ranges: overlay.ranges)
-    }
+    let file = try base.open(changes.substitutes[path] ?? path)
+
+    if let end = changes.erasures[path] { return FileHead(file, end: end) }
     let byteCount = min(changes.cuts[path] ?? .max, file.byteCount)
     let patch = changes.patches[path]
     guard byteCount < file.byteCount || patch != nil else { return file }
@@ -118,34 +107,6 @@ private struct ChangedFile: ReadableFile {
       for position in patched.clamped(to: offset..<offset + count) {
         buffer[start + position - offset] = patch.bytes[position - patch.offset]
       }
-    }
-    return count
-  }
-}
-
-/// A file with parts of another one.
-private struct OverlaidFile: ReadableFile {
-  let base: any ReadableFile
-  let other: any ReadableFile
-  let ranges: [Range<Int>]
-
-  var byteCount: Int { max(base.byteCount, ranges.last?.upperBound ?? 0) }
-
-  func read(at offset: Int, into buffer: inout [UInt8], from start: Int, byteCount wanted: Int)
-    throws(FileError) -> Int
-  {
-    let count = min(wanted, byteCount - offset)
-    guard count > 0 else { return 0 }
-    let own = try base.read(at: offset, into: &buffer, from: start, byteCount: count)
-    for position in own..<count { buffer[start + position] = 0 }
-    for range in ranges.map({ $0.clamped(to: offset..<offset + count) }) where !range.isEmpty {
-      let position = start + range.lowerBound - offset
-      _ = try other.read(
-        at: range.lowerBound,
-        into: &buffer,
-        from: position,
-        byteCount: range.count
-      )
     }
     return count
   }

@@ -33,7 +33,7 @@ struct ConsistentSearch {
   /// - Returns: The plan; nil if there is no such state.
   /// - Throws: `FileError` if a file cannot be read.
   func plan() throws -> RepairPlan? {
-    guard input.isAlone, input.scope == .everything, input.choice?.keepsWrongBackup != true else {
+    guard input.isAlone, input.choice?.keepsWrongBackup != true else {
       return nil
     }
     var proposals = try replayProposals(trustsDatabase: true)
@@ -140,7 +140,7 @@ struct ConsistentSearch {
 
   /// Returns a plan for the newest proven revision if `other` ends before it; otherwise nil.
   func plan(laterThan other: RepairPlan) throws -> RepairPlan? {
-    guard input.isAlone, input.scope == .everything, case .repair(_, let promise) = other.verdict,
+    guard input.isAlone, case .repair(_, let promise) = other.verdict,
       other.losses.contains(where: \.isCertain),
       let revision = try related.history().lastProvenRevision(), revision > promise.revision,
       revision - promise.revision > promise.lastIndex

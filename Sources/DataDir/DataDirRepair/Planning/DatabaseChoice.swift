@@ -84,6 +84,11 @@ struct DatabaseChoice {
     (self.index, term, self.revision, hashKV) = (index, 1, revision, nil)
   }
 
+  /// Uses the database that a plan promises.
+  init(_ promise: RepairPromise) {
+    (index, term, revision, hashKV) = (promise.consistentIndex, nil, promise.revision, nil)
+  }
+
   /// Uses some keys, at a later index and revision.
   init(_ state: KeptState, _ step: RepairStep, index: UInt64, revision: Int64) {
     (source, steps) = (.keys(state), [step])

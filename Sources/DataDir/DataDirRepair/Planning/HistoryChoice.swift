@@ -54,7 +54,7 @@ struct HistoryChooser {
   func historyChoice(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> (
     HistoryChoice, HistoryChoice.View
   )? {
-    guard input.scope == .everything, report.kind == .dataDir else { return nil }
+    guard report.kind == .dataDir else { return nil }
     let asked = goal.keptHistory
     let isWrongBackup = try isWrongBackup()
     let isProven =

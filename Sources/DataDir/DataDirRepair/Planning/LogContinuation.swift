@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import ClusterState
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import Histories
@@ -16,6 +17,7 @@ struct LogContinuation {
   private var related: RelatedSources { input.related }
   private var goal: RepairGoal { input.goal }
   private var peerLogs: [PeerLog] { input.peerLogs }
+  private var ownPath: String? { parts.layout.wal?.path }
 
   init(_ input: RepairInput, _ change: MembershipChange) {
     (self.input, self.change) = (input, change)
@@ -37,19 +39,22 @@ struct LogContinuation {
     let isOverwritten = try related.firstOverwrittenIndex() ?? .max <= start
     let old = try self.membership(after: database, usingOwnLog: !isOverwritten)
     let metadata = try MemberIdentity(input).metadata(old, leavesOthers: change.leavesOthers)
-    let source =
-      takesEntries ? try entries(after: start, of: metadata, old) : LaterEntries(after: start)
-    let changes = source.memberChanges
+    let source = takesEntries ? try entries(after: start, of: metadata, old) : EntrySequence()
+    let lastIndex = source.entries.last?.index ?? start
+    let isOwn = source.pieces.allSatisfy {
+      $0.log.path == ownPath || $0.indexes.upperBound <= start
+    }
+    let changes = try source.memberChanges(after: start)
     // A learner would keep the old keys.
     let leavesOthers =
       change.leavesOthers
       || (database.isNewState || goal.goesOnAlone)
         && (old.members + parts.members).contains { $0.id != metadata.nodeID }
-      || goal.goesOnAlone && source.owner != .own && !changes.isEmpty
+      || goal.goesOnAlone && !isOwn && !changes.isEmpty
     let membership = leavesOthers ? try change.alone(metadata.nodeID, in: old, after: start) : old
     let isAlone =
       membership.servesAlone(metadata.nodeID)
-      && (leavesOthers || !addsVoter(changes, from: source))
+      && (leavesOthers || !addsVoter(changes, areOwn: isOwn))
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw peerLogs.isEmpty && start < WALReport.indexBound
         ? RepairRefusal.wouldForget(
@@ -58,11 +63,11 @@ struct LogContinuation {
         : .indexUnproven(start)
     }
     // At index 0 there is no snapshot, so the entries must provide the voters and all rows.
-    guard start > 0 || source.lastIndex > 0 && database.revision <= 1 || !isAlone else {
+    guard start > 0 || lastIndex > 0 && database.revision <= 1 || !isAlone else {
       throw RepairRefusal.indexUnreadable
     }
     let term = try self.term(of: database, old, usingOwnLog: !isOverwritten, isAlone: isAlone)
-    let state = hardState(of: metadata.nodeID, after: (start, term), source)
+    let state = try hardState(of: metadata.nodeID, after: (start, term), source)
     guard let startTerm = term ?? (isAlone ? state.term : nil) else {
       throw RepairRefusal.termUnknown(start)
     }
@@ -76,8 +81,8 @@ struct LogContinuation {
       metadata: metadata,
       state: state,
       membership: moved,
-      entries: source.run,
-      lastIndex: source.lastIndex,
+      entries: source,
+      lastIndex: lastIndex,
       release: input.report.release,
       // No database has the keys of the v2 API, so they stay as this member has served them.
       v2: try V2History(
@@ -89,7 +94,7 @@ struct LogContinuation {
     if database.isNewState { log.skipIndex() }
     let entryCount = log.lastIndex - log.start.index
     let steps: [RepairStep?] = [
-      moveStep, .newLog(after: log.start.index, entryCount: entryCount, from: source.owner),
+      moveStep, .newLog(after: log.start.index, entryCount: entryCount, areOwn: isOwn),
       log.v2.isUnknown ? .emptyV2Store : log.v2.isUsed && database.isNewState ? .keepV2Keys : nil,
     ]
     let first = memberSteps(of: metadata.nodeID, in: old, leavesOthers: leavesOthers)
@@ -109,8 +114,8 @@ struct LogContinuation {
     // The WAL of a restore starts in term 1. On etcd 3.4 the database still has the term of the
     // backup, so that term must not be used.
     if !isAlone, try related.own.log().restoreIndex == database.index { return 1 }
-    let logs = (usingOwnLog ? [parts.wal] : []) + peerLogs.map(\.parts.wal)
-    let logged = logs.lazy.compactMap { $0?.term(at: database.index) }.first
+    let logs = try related.logs.dropFirst(usingOwnLog ? 0 : 1).map { try $0.log() }
+    let logged = logs.lazy.compactMap { $0.term(at: database.index) }.first
     // 3.4 never updates the term that 3.5 has written into the database.
     let isLeftover =
       (database.report != nil || database.isJoined)
@@ -157,8 +162,8 @@ struct LogContinuation {
   }
 
   /// Whether some changes add a voter, and the member then needs others for a quorum.
-  private func addsVoter(_ changes: [LoggedEntry], from source: LaterEntries) -> Bool {
-    (parts.needsOthers || source.owner != .own)
+  private func addsVoter(_ changes: [LoggedEntry], areOwn: Bool) -> Bool {
+    (parts.needsOthers || !areOwn)
       && changes.contains { entry in
         if case .confChange(let change) = entry.payload { change.type == .addNode } else { false }
       }
@@ -168,18 +173,22 @@ struct LogContinuation {
   private func hardState(
     of member: UInt64,
     after start: (index: UInt64, term: UInt64?),
-    _ source: LaterEntries
-  ) -> HardState {
+    _ source: EntrySequence
+  ) throws -> HardState {
+    let log = try input.pool.log()
     var state = parts.wal?.hardState ?? HardState()
+    let last = source.entries.last
     let terms =
-      peerLogs.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, start.term ?? 1]
+      related.logs.compactMap(\.report?.parts?.wal?.hardState?.term) + [
+        last?.term ?? 0, start.term ?? 1,
+      ]
     let term = max(state.term, terms.max() ?? 1)
-    if term > state.term || parts.wal?.isHardStateCertain != true {
+    if term > state.term || log.wal(at: ownPath)?.vote == nil {
       // The member may have voted in this term; a vote for itself keeps it from voting again.
       state.vote = member
     }
     state.term = term
-    state.commit = max(start.index, min(state.commit, source.lastIndex))
+    state.commit = max(start.index, min(state.commit, last?.index ?? 0))
     return state
   }
 
@@ -220,30 +229,41 @@ struct LogContinuation {
   /// If none does, the consistent index may be damaged.
   /// A member with too high an index could win an election without having all committed entries.
   private func isReached(_ index: UInt64) -> Bool {
-    let logs = [parts.wal].compactMap { $0 } + peerLogs.compactMap(\.parts.wal)
-    return index == 0 || logs.contains { $0.lastKnownIndex >= index }
+    index == 0 || related.logs.contains { $0.report?.parts?.wal?.lastKnownIndex ?? 0 >= index }
   }
 
-  /// Whether the WAL is damaged, torn, or ends before an entry that another file shows.
-  private var mayHaveLostEntries: Bool {
-    guard let wal = parts.wal, wal.isWhole, wal.end == .clean else { return true }
-    return input.report.marks(isAlone: false).contains { $0 > wal.lastValidIndex }
-  }
-
-  /// Returns the entries that follow a database: the member's own, unless it may lack some.
+  /// Returns the entries that follow a database.
+  ///
+  /// A member of several whose WAL lacks nothing keeps its own: its leader sends the rest.
   private func entries(after start: UInt64, of metadata: MemberMetadata, _ membership: Membership)
-    throws -> LaterEntries
+    throws -> EntrySequence
   {
-    let search = try EntrySearch(after: start, in: input.pool)
-    let own = try search.ofOwnLog()
+    let log = try input.pool.log()
+    let limit = try related.firstOverwrittenIndex() ?? .max
+    let own = log.entries(after: start, endingIn: ownPath, before: limit)
     let isAlone =
       change.leavesOthers || membership.servesAlone(metadata.nodeID) && !input.needsOthers
-    let mayLack = mayHaveLostEntries || own.lastIndex < parts.wal?.lastKnownIndex ?? 0
-    guard
-      isAlone || change.learnerRule != nil || mayLack
-        || own.lastIndex < related.own.consistentIndex ?? 0
-    else { return own }
-    return search.newest().flatMap { $0.isLater(than: own) ? $0 : nil } ?? own
+    let isWhole = input.report.logEnd == .shown && parts.wal?.isWhole == true
+    let reachesEnd = own?.entries.last?.index ?? start >= parts.wal?.lastKnownIndex ?? 0
+    if !isAlone, change.learnerRule == nil, isWhole, reachesEnd { return own ?? EntrySequence() }
+    let others = log.entries(after: start, endingIn: log.wals.map(\.path).filter { $0 != ownPath })
+    return (others?.isMoreUpToDate(than: own) == true ? others : own) ?? EntrySequence()
+  }
+}
+
+extension EntrySequence {
+  /// Reads the changes of the members after an index.
+  func memberChanges(after start: UInt64) throws -> [LoggedEntry] {
+    // The founders have no hash; any other entry without a request and without a hash is empty.
+    guard entries.after(start).contains(where: { !$0.isUnique && ($0.hash != 0 || $0.term == 1) })
+    else { return [] }
+    var found: [LoggedEntry] = []
+    try forEach(after: start) { entry, data in
+      guard entry.type != .normal else { return }
+      let payload = try EntryPayload(decoding: data, type: entry.type)
+      found.append(LoggedEntry(index: entry.index, term: entry.term, payload: payload))
+    }
+    return found
   }
 }
 

@@ -37,13 +37,13 @@ struct MembershipChange {
         || waitsForRemovedVoter)
   }
 
-  /// Whether a plan for the only voter keeps learners, which have what the voter loses.
+  /// Whether a plan for the only voter keeps learners, which have other keys or revisions.
   ///
   /// etcd would let them be promoted, and they would then answer other than the voter.
   func leavesLearnersApart(_ plan: RepairPlan) -> Bool {
     report.kind == .dataDir && !input.needsOthers
       && plan.log?.dropsMemberChanges != true && !parts.learners.isEmpty
-      && plan.losses.contains(where: \.splitsCluster)
+      && (plan.losesData && !goal.keepsRevision || plan.losses.contains(where: \.splitsCluster))
   }
 
   /// Whether the WAL lacks the commit of a removal, so that raft still needs that member's vote.

@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import Findings
 internal import Histories
 internal import RepairProof
+internal import SchemaFormat
 
 /// Guesses which of two plans with a loss is the better one; it has no say in their grades.
 struct PlanRanking {
@@ -25,7 +26,10 @@ struct PlanRanking {
     let foreign = (related.foreignPaths + untold).flatMap {
       [DataLoss.Subject.rows(of: $0), .unusedSource($0)]
     }
-    let sizes = DataLoss.sizes(of: plan.losses.filter { !foreign.contains($0.subject) })
+    // Learners that must go only because the revision jumps are no reason against a plan.
+    let isSplit = plan.losses.contains { $0.splitsCluster && $0.subject != .bucket(.members) }
+    let ignored = foreign + (isSplit ? [] : [.bucket(.members)])
+    let sizes = DataLoss.sizes(of: plan.losses.filter { !ignored.contains($0.subject) })
     let hasGaps = plan.proof?.objections(to: .base).contains {
       if case .unreadableRows = $0.subject { true } else { false }
     }
@@ -46,7 +50,7 @@ struct PlanRanking {
           && !dissenters(proof).contains($0.path)
       }
     case .bucket: loss.kind != .mayBeLost
-    case .writesOfOthers, .v2Keys, .leasesOfKeys: false
+    case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
     case _: true
     }
   }

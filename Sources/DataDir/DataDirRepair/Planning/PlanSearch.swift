@@ -29,7 +29,6 @@ struct PlanSearch {
   private var parts: DirectoryParts { input.parts }
   private var related: RelatedSources { input.related }
   private var goal: RepairGoal { input.goal }
-  private var scope: RepairScope { input.scope }
   private var candidates: DatabaseCandidates { DatabaseCandidates(input) }
   private var ranking: PlanRanking { PlanRanking(related: related) }
 
@@ -51,11 +50,25 @@ struct PlanSearch {
       && LaterVoters(input).unloggedVoters() == nil
     plan = try prover.withChoice(plan)
     guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
+    // A proven state that ends with the log is the newest one.
+    let isNewest = plan.proof?.grade == .earlier && !plan.losses.contains(where: \.isOfRows)
+    if !goal.isConsistent, isNewest || isOnlyPlan(plan) { return plan }
     let consistent = try consistent.plan().map(prover.withChoice)
     if goal.isConsistent {
       plan = consistent ?? input.refused(input.isAlone ? .noStateProven : .notAlone)
     }
+    // Two results with the same keys are one, unless the better proof has its price.
+    if let consistent, !goal.isConsistent, consistent.hasSameKeys(as: plan) {
+      if plan.proof?.grade != .unproven || consistent.proof?.grade != .earlier { return plan }
+      let named = Set(plan.losses.flatMap(\.keys))
+      let costsMore = consistent.losses.contains {
+        if case .leasesOfKeys = $0.subject { true } else { !named.isSuperset(of: $0.keys) }
+      }
+      if !costsMore, !plan.losses.contains(where: \.isCertain) { return consistent }
+    }
+
     if let consistent, case .earlier(let revision, _) = consistent.state {
+
       let grade = consistent.proof?.grade ?? .unproven
       plan.consistent = ConsistentResult(
         revision: revision,
@@ -66,9 +79,15 @@ struct PlanSearch {
     return plan
   }
 
+  /// Whether a plan keeps a sound database beside a truncated WAL, which says nothing against it.
+  private func isOnlyPlan(_ plan: RepairPlan) -> Bool {
+    [.cut, .cutEarlier].contains(report.logEnd) && input.isOwnDatabaseUsable && plan.keepsOwnRows
+      && plan.losses.allSatisfy(\.isOfEntries)
+  }
+
   /// Returns the plan that keeps the most data.
   private mutating func best() throws -> RepairPlan {
-    if scope == .everything, !goal.goesOnAlone, let member = removedMember {
+    if !goal.goesOnAlone, let member = removedMember {
       return input.refused(.removed(member: member))
     }
     if let reason = try LaterVoters(input).unloggedVoters() { return input.refused(reason) }
@@ -89,7 +108,7 @@ struct PlanSearch {
           try prover.planOfMoment(by: StateProposals($0, rebuild: rebuild))
         }
       }
-      return least ?? input.refused(refusal ?? lastRefusal)
+      return least ?? input.refused(refusal ?? .noDatabase(nil))
     }
     guard !MembershipChange(input).changesMembers, needsNoRepair, input.choice == nil else {
       return try repair()
@@ -100,7 +119,7 @@ struct PlanSearch {
   /// Returns the repair that loses least, for files that cannot stay as they are.
   private mutating func repair() throws -> RepairPlan {
     try searchDatabases()
-    if scope == .everything, !isSettled { try searchKeys() }
+    if !isSettled { try searchKeys() }
     if let plan = try least.flatMap(consistent.plan(laterThan:)) { least = plan }
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled || least?.keepsOwnRows == true,
@@ -109,15 +128,17 @@ struct PlanSearch {
     {
       return input.refused(.noRightValue)
     }
-    return least ?? input.refused(refusal ?? lastRefusal)
+    return least ?? input.refused(refusal ?? .noDatabase(nil))
   }
 
   /// Lets a member on which etcd serves stay as it is, unless some file shows what it lacks.
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
-    // After a lost meta page, only another source can do more than the warning of `verify`.
+    // After a lost meta page or an earlier cut, only another source can do more than the warning of `verify`.
     let hasSigns =
-      report.findings.contains { $0.severity > .notice && $0.problem != .metaStale }
+      report.findings.contains {
+        $0.severity > .notice && !$0.isOne(of: [.metaStale, .truncatedEarlier])
+      }
       || !report.digests.isEmpty
     guard input.isMended || hasSigns || !related.relatives.isEmpty else { return plan }
     let claim = try prover.claims.claim(of: plan, RepairPromise(report))
@@ -148,9 +169,6 @@ struct PlanSearch {
       return least
     }
     if let mended { return mended }
-    guard scope == .everything || !input.sources.isEmpty || !related.own.isDamaged else {
-      return input.refused(refusal ?? lastRefusal)
-    }
     return input.refused(
       doubt.isOfEntries && input.isMended ? .wouldForget(doubt) : .undecided(doubt)
     )
@@ -158,16 +176,13 @@ struct PlanSearch {
 
   private mutating func searchDatabases() throws {
     try searchFiles()
-    guard scope == .everything else { return }
     if needsNewDatabase { try searchNewDatabases() }
     // Of another host, single rows are fetched rather than the whole database.
     if !isSettled { try search(candidates.databasesOfPeers(areFar: true)) }
   }
 
   private var needsNoRepair: Bool {
-    scope == .log
-      ? report.isServable && input.logChanges.isEmpty
-      : report.needsNoRepair && !related.own.damage.isMixed
+    report.needsNoRepair && !related.own.damage.isMixed
   }
 
   /// Id of the member if its cluster has removed it; no change of its files makes it start.
@@ -200,16 +215,12 @@ struct PlanSearch {
         || least.losses.contains { !$0.isOfEntries && !$0.mayBeOfOtherBucket })
   }
 
-  private var lastRefusal: RepairRefusal {
-    scope == .log ? .databaseFirst(report.firstError?.problem) : .noDatabase(nil)
-  }
-
   /// Tries the databases that exist as files: first with the old log, then with a new one.
   private mutating func searchFiles() throws {
     try consider { try $0.editPlan() }
     try consider { try $0.keepingLog(FileChanges(), []) }
     var databases = input.isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
-    if !isSettled, scope == .everything {
+    if !isSettled {
       older = try candidates.olderState()
       prover.claims.older = try older.flatMap { older in
         let view = ChangedView(base: input.fileSystem, changes: older.changes)

@@ -19,7 +19,6 @@ struct Proposals {
   private var report: TargetReport { input.report }
   private var parts: DirectoryParts { input.parts }
   private var related: RelatedSources { input.related }
-  private var scope: RepairScope { input.scope }
   private var fileSystem: any FileSystem { input.fileSystem }
   private var logChanges: WALChanges { input.logChanges }
   private var changesMembers: Bool { change.changesMembers }
@@ -37,7 +36,7 @@ struct Proposals {
 
   /// Proposes to change only single keys of the database; nil if that is not enough.
   func editPlan() throws -> RepairPlan? {
-    guard scope == .everything, report.kind == .dataDir, !changesMembers,
+    guard report.kind == .dataDir, !changesMembers,
       !related.own.damage.isMixed
     else { return nil }
     // At the index of an entry that a forced start has replaced, the WAL has other members.
@@ -86,7 +85,7 @@ struct Proposals {
     let all = logChanges.steps + steps
     let hasDatabaseError =
       report.rootFindings.contains { $0.concernsDatabase && $0.severity == .error }
-      || scope == .everything && related.own.damage.isMixed
+      || related.own.damage.isMixed
     guard !changesMembers, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
       return nil
     }
@@ -94,10 +93,10 @@ struct Proposals {
     changes.add(database)
     let result = try input.checks.verify(changes)
     let isRepaired = !result.rootFindings.contains { $0.isRepairable && !$0.has(.memberRows) }
-    guard result.isServable, scope == .log || isRepaired && result.parts?.backend != nil else {
+    guard result.isServable, isRepaired, result.parts?.backend != nil else {
       return nil
     }
-    let edits = scope == .log ? [] : memberEdits(result)
+    let edits = memberEdits(result)
     let promise = RepairPromise(result)
     var plan = plan(all.isEmpty ? copy : all, promise, changes, edits: edits)
     if !database.substitutes.isEmpty {
@@ -156,15 +155,13 @@ struct Proposals {
       (plan.log, lastIndex) = (log, log.lastIndex)
       plan.wipedRanges = database.lostPages(after: log.lastIndex)
       let needsOwnEdits =
-        (database.steps.isEmpty || database.isJoined && input.isOwnDatabaseUsable)
-        && scope == .everything
+        database.steps.isEmpty || database.isJoined && input.isOwnDatabaseUsable
       let edits = needsOwnEdits ? pairEdits + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
       steps += edits.map(\.1) + logSteps
       if database.term ?? log.start.term != log.start.term { plan.edits.append(position(of: log)) }
       let hasStaleMember =
-        (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)
-        && database.facts?.isOutdated(by: log.membership) == true
+        database.facts?.isOutdated(by: log.membership) == true
       if input.choice?.kept.part == .database {
         plan.edits += refounding(for: log)
       } else if changesMembers || log.dropsMemberChanges || database.isJoined || hasStaleMember {

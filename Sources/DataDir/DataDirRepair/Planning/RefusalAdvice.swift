@@ -29,7 +29,6 @@ package struct RefusalAdvice {
     switch refusal {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
-    case .databaseFirst: return "repair all of it: \(command(with: named))"
     case .historyUnknown:
       let verify = ShellCommand(["assay", "verify"] + named).text
       return "compare their histories: \(verify); then name only those of the history to keep"

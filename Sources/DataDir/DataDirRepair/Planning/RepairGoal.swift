@@ -7,8 +7,6 @@ package import SchemaFormat
 
 /// What a repair is to reach, besides a member that starts.
 package struct RepairGoal: Sendable {
-  /// What it may change.
-  package var scope = RepairScope.everything
   /// New peer URLs of members whose hosts have moved.
   ///
   /// The name of a record is that of the member, or its id; other fields do not matter.
@@ -21,6 +19,8 @@ package struct RepairGoal: Sendable {
   package var moment = LogMoment.end
   /// Whether only a state that the cluster really had will do, if something must be lost.
   package var isConsistent = false
+  /// Whether the revision stays as it is, also in a result that may lack acknowledged writes.
+  package var keepsRevision = false
   /// Whether such a state is looked for as a second result, which takes longer than the plan.
   package var offersConsistent = true
   /// Name and peer URLs from the deployment, used if the data directory has none.
@@ -62,15 +62,7 @@ package struct RepairGoal: Sendable {
       }
     let urls = peerURLs.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
     return (keptHistory.map { ["--keep", $0.rawValue] } ?? []) + (goesOnAlone ? ["--alone"] : [])
-      + (isConsistent ? ["--consistent"] : []) + point
+      + (isConsistent ? ["--consistent"] : []) + point + (keepsRevision ? ["--no-bump"] : [])
       + (urls.isEmpty ? [] : ["--peer-urls", urls.joined(separator: ",")])
   }
-}
-
-/// What a repair may change.
-package enum RepairScope: Sendable {
-  /// Log, snapshots and database.
-  case everything
-  /// The log and its snapshots.
-  case log
 }

@@ -43,23 +43,20 @@ struct RepairInput {
   let logChanges: WALChanges
   /// What a plan is to reach.
   let goal: RepairGoal
-  /// What a plan may change.
-  var scope: RepairScope { goal.scope }
-
   /// Which history to keep, that of the database or that of the WAL; nil to use both.
   var choice: HistoryChoice?
 
   /// The facts of all sources.
   let pool: SourcePool
-  /// Whether records of other sources were put into the WAL.
+  /// Whether stray segments were put into the WAL.
   let isMended: Bool
 
-  /// Sorts the sources; `unmended` is the last entry of the WAL before records were put into it.
+  /// Sorts the sources.
   init(
     _ related: RelatedSources,
     _ goal: RepairGoal,
     segments: [String],
-    unmended: UInt64?,
+    isMended: Bool,
     on fileSystem: any FileSystem,
     _ checks: Checks,
     progress: any ProgressSink
@@ -72,8 +69,8 @@ struct RepairInput {
     sources = related.relatives.compactMap(Source.init)
     peerLogs = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
-    pool = SourcePool(related, goal, segments: segments, unmended: unmended, on: fileSystem)
-    isMended = unmended != nil
+    pool = SourcePool(related, goal, segments: segments, on: fileSystem)
+    self.isMended = isMended
   }
 
   /// Whether the member needs others for a quorum.

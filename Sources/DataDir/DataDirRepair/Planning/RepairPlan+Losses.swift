@@ -54,6 +54,14 @@ extension RepairPlan {
     return Set(objections.flatMap(\.keys)).count
   }
 
+  /// Whether both results serve the same keys with the same values.
+  func hasSameKeys(as other: RepairPlan) -> Bool {
+    guard let own = proof?.servedRows(), let theirs = other.proof?.servedRows() else {
+      return false
+    }
+    return own.count == theirs.count && Set(own.map(\.content)) == Set(theirs.map(\.content))
+  }
+
   /// Whether the result needs one start of a later release than the member runs.
   var repeatsDowngrade: Bool {
     guard case .repair(let steps, _) = verdict else { return false }
@@ -87,6 +95,9 @@ extension RepairPlan {
 extension DataLoss {
   /// Whether it only says that a bucket besides `key` may lack something.
   var mayBeOfOtherBucket: Bool { kind == .mayBeLost && !isOfKeys }
+
+  /// Whether some page has rows that the result lacks.
+  var isOfRows: Bool { isOfKeys && !isOfEntries }
 
   /// Whether the history of some key may lack a change, or have a wrong one.
   var leavesGaps: Bool {

@@ -138,6 +138,8 @@ package struct RepairPlan: Sendable {
   var wipedRanges: [Range<Int>] = []
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
+  /// What follows when the database is written, so that no revision is given out twice; or nil.
+  var jump: RevisionJump?
   /// Segments that the reader has from other sources, as a whole or in part.
   var mendedPaths: Set<String> = []
   /// The database before old rows were left out for a compaction; nil if there is none.
@@ -177,6 +179,9 @@ package struct RepairPlan: Sendable {
     }
     return changes.patches[path] == nil && changes.substitutes[path] == nil
   }
+
+  /// Whether the revision of the result is above all that clients may have seen.
+  package var raisesRevision: Bool { jump != nil || state != .latest && !goal.keepsRevision }
 
   /// Whether it is not proven that the result has all that the directory may hold.
   package var losesData: Bool { proof.map { $0.grade != .whole } ?? false }

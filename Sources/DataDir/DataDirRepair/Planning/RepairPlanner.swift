@@ -85,8 +85,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     others: [TargetReport],
     goal: RepairGoal
   ) throws -> RepairPlan {
-    let kinds: [TargetKind] =
-      goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
+    let kinds: [TargetKind] = [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind),
       var own = try SourceReader(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
@@ -102,7 +101,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     own = try audit.compare(own, with: backup).member
     if own !== related.own { related = try RelatedSources(own, relatives) }
     let loose = others.filter { $0.kind == .segment }.map(\.path)
-    let mending = try LogMending(related, loose: loose, on: fileSystem)
+    let mending = try StraySegments(related, named: loose, on: fileSystem)
     func view(_ changes: FileChanges) throws -> HistoryChoice.View {
       var all = mending.changes
       all.add(changes)
@@ -113,8 +112,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
       let mended = try view(FileChanges())
       (files, related, finished) = (mended.files, mended.related, mended.replay)
     }
-    let unmended = mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd
-    var input = try input(related, backup, loose, unmended: unmended, on: files, &finished, goal)
+    let isMended = !mending.changes.isEmpty
+    var input = try input(related, backup, loose, isMended: isMended, on: files, &finished, goal)
     var plan: RepairPlan
     do {
       if case (let choice, var kept)? = try HistoryChooser(input).historyChoice(view) {
@@ -122,7 +121,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
           kept.related,
           backup,
           loose,
-          unmended: unmended,
+          isMended: isMended,
           on: kept.files,
           &kept.replay,
           goal
@@ -131,10 +130,11 @@ package struct RepairPlanner<Runner: WorkRunner> {
       }
       var search = PlanSearch(input)
       plan = try search.result()
+      plan.add(mending)
+      try RevisionJump.add(to: &plan, input)
     } catch let reason as RepairRefusal {
       plan = input.refused(reason)
     }
-    plan.add(mending)
     (plan.goal, plan.otherReports) = (goal, others)
     plan.sources = try zip(others, sources).map(
       SourceUses(plan: plan, related: input.related, mending: mending).use
@@ -149,7 +149,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
   private func leftovers(of own: TargetReport, beside others: [TargetReport], _ goal: RepairGoal)
     throws -> [TargetReport]
   {
-    guard goal.scope == .everything, goal.goesOnAlone || !own.needsNoRepair else { return [] }
+    guard goal.goesOnAlone || !own.needsNoRepair else { return [] }
     let members = ([own] + (goal.goesOnAlone ? others : [])).filter { $0.origin == nil }
     let paths = members.flatMap { member -> [String] in
       guard let parts = member.parts else { return [] }
@@ -203,7 +203,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ related: RelatedSources,
     _ backup: BaseBackup?,
     _ segments: [String],
-    unmended: UInt64?,
+    isMended: Bool,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
@@ -250,7 +250,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       related,
       goal,
       segments: segments,
-      unmended: unmended,
+      isMended: isMended,
       on: fileSystem,
       checks,
       progress: progress
@@ -276,18 +276,11 @@ package struct RepairPlanner<Runner: WorkRunner> {
   }
 }
 
-extension WALReport {
-  /// Index of the last entry; one behind damage counts if the WAL has a clean end after it.
-  fileprivate var lastIndexAtItsEnd: UInt64 {
-    max(lastValidIndex, end == .clean ? entries.writtenIndex ?? 0 : 0)
-  }
-}
-
 extension RepairPlan {
   /// Puts the mending of the log before all other steps.
-  fileprivate mutating func add(_ mending: LogMending) {
+  fileprivate mutating func add(_ mending: StraySegments) {
     guard !mending.paths.isEmpty else { return }
-    mendedPaths = Set(mending.changes.substitutes.keys).union(mending.changes.overlays.keys)
+    mendedPaths = Set(mending.changes.substitutes.keys)
     let step = RepairStep.mendLog(from: mending.paths)
     switch verdict {
     case .sound: verdict = .repair([step], RepairPromise(report))

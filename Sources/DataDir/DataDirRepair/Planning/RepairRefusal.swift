@@ -7,8 +7,6 @@ package import Replay
 package enum RepairRefusal: Error, Sendable {
   /// The path is only a part of a data directory.
   case notWhole
-  /// The repair is limited to the log, and the database has a problem.
-  case databaseFirst(Problem?)
   /// No database can be used, and the log does not make one.
   case noDatabase(ReplayError?)
   /// The member has no usable database, and nothing tells which of several sources has its history.
@@ -74,8 +72,6 @@ package enum RepairRefusal: Error, Sendable {
   package var reason: String {
     switch self {
     case .notWhole: "only a whole data directory can be repaired, and this is not one"
-    case .databaseFirst(let problem):
-      "the WAL is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
     case .noDatabase(.noBase(_, let index, _)):
       "no database can be used, and the WAL lacks entries before \(index)"
     case .noDatabase(let error):

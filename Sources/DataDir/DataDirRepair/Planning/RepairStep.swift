@@ -8,16 +8,6 @@ internal import SchemaFormat
 ///
 /// No step says what it loses: the proof of the result does.
 package enum RepairStep: Equatable, Sendable {
-  /// Where the entries of a new log come from.
-  package enum Entries: Equatable, Sendable {
-    /// From the old log.
-    case own
-    /// From another member, which has the member's last entry, at this index.
-    case matchingLog(UInt64)
-    /// From the most up-to-date log of the other members; the value is the number of these members.
-    case newestLog(of: Int)
-  }
-
   /// Keeps the history of one part, and sets the other part aside.
   case keep(HistoryPart)
   /// Copies the files without the sectors that cannot be read.
@@ -29,7 +19,11 @@ package enum RepairStep: Equatable, Sendable {
   /// Gives a directory without a WAL the id of a member.
   case takeOwner(String)
   /// Begins a new log after the last entry of the database.
-  case newLog(after: UInt64, entryCount: UInt64, from: Entries)
+  case newLog(after: UInt64, entryCount: UInt64, areOwn: Bool)
+  /// Applies the entries that the database lacks.
+  case applyEntries(ClosedRange<UInt64>)
+  /// Raises the revision above all that clients may have seen.
+  case jump(to: Int64)
   /// Begins the v2 store without keys of clients, because no file shows whether there were any.
   case emptyV2Store
   /// Keeps the latest keys of the v2 API, although the other keys go back.
@@ -96,6 +90,8 @@ extension RepairStep {
     case .cutTail: "cut-tail"
     case .takeOwner: "take-member-id"
     case .newLog: "new-log"
+    case .applyEntries: "apply-entries"
+    case .jump: "bump-revision"
     case .emptyV2Store: "empty-v2-store"
     case .keepV2Keys: "keep-v2-keys"
     case .olderState: "older-state"
@@ -131,8 +127,12 @@ extension RepairStep {
     case .cutTail(let segment, let offset, _):
       return "cuts the torn write at offset \(offset) off the end of \(segment)"
     case .takeOwner(let name): return "gives this directory the id of member \(shown(name))"
-    case .newLog(let start, let count, let source):
-      let owner = source == .own ? "the old one" : "another member's WAL"
+    case .applyEntries(let range):
+      return "applies \(DataLoss.text(ofEntries: range)) to the database"
+    case .jump(let revision):
+      return "raises the revision to \(revision), and marks all older ones as compacted"
+    case .newLog(let start, let count, let areOwn):
+      let owner = areOwn ? "the old one" : "all WALs"
       let entries = ", with \(countedGrouped(Int(clamping: count), "later entry")) of \(owner)"
       return "writes a new WAL that begins where the database ends, at entry \(start)"
         + (count > 0 ? entries : "")
@@ -144,13 +144,8 @@ extension RepairStep {
       return "copies the database of \(shown(path)), which is at entry \(index)"
     case .rebuild(let index, _):
       return "writes the database anew from the WAL, up to entry \(index)"
-    case .join(let counts):
-      let parts = [
-        (counts.others, "from other databases"), (counts.log, "from the WAL"),
-        (counts.freePages, "from free pages"),
-      ].filter { $0.0 > 0 }.map { ", \(grouped($0.0)) \($0.1)" }
-      return "writes a new database from what can be read: \(countedGrouped(counts.own, "row")) "
-        + "from its pages" + parts.joined()
+    case .join(let counts): return "writes a new database from what can be read: " + counts.text
+
     case .zeroFreePages(let count):
       return "zeroes \(countedGrouped(count, "free page")) with lost rows"
     case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
@@ -199,17 +194,17 @@ extension RepairStep {
     case .dropSegments(let count, _):
       "a snapshot covers all that \(count == 1 ? "it" : "they") held"
     case .cutTail(_, _, let last):
-      "etcd cuts it off, too; entries up to \(last) stay. If there was no "
-        + "power cut, first compare with another member"
+      "no client was told that it had succeeded; entries up to \(last) stay"
     case .takeOwner(let name):
       "no WAL says whose it is, and no other member is left; do not go on if \(shown(name)) has "
         + "another directory"
-    case .newLog(_, _, .own): applied
-    case .newLog(_, _, .matchingLog(let index)):
-      "\(applied), and entry \(index) has the same term there, so all entries before it are the same"
-    case .newLog(_, _, .newestLog(let count)):
-      "\(applied), and it is the most up-to-date of \(count) other members, so it has every "
-        + "committed entry of their WALs"
+    case .newLog(_, _, areOwn: true): applied
+    case .newLog(_, _, areOwn: false):
+      "\(applied), and the WALs of one history have the same entries, so each fills the holes of the others"
+    case .applyEntries: "etcd would do the same at its start"
+    case .jump:
+      "clients may have seen lost revisions; they list again, and get none of them a second time"
+
     case .emptyV2Store: "only snapshot files and the WAL have them, and what is left shows none"
     case .keepV2Keys: "they have no revisions"
     case .olderState: "its pages are whole"
@@ -239,5 +234,15 @@ extension RepairStep {
     case .earlierKeys, .provenKeys, .salvageKeys:
       "the revision goes beyond all that a file shows, and older ones count as compacted, so clients list again"
     }
+  }
+}
+
+extension JoinedRowCounts {
+  /// Says where the rows come from.
+  fileprivate var text: String {
+    let parts = [
+      (others, "from other databases"), (log, "from the WAL"), (freePages, "from free pages"),
+    ].filter { $0.0 > 0 }.map { ", \(grouped($0.0)) \($0.1)" }
+    return "\(countedGrouped(own, "row")) from its pages" + parts.joined()
   }
 }

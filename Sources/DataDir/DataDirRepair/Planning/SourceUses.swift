@@ -8,11 +8,12 @@ internal import RepairProof
 struct SourceUses {
   let plan: RepairPlan
   let related: RelatedSources
-  let mending: LogMending
+  let mending: StraySegments
 
   /// Returns the last revision whose writes the result keeps, without any revision bump.
   private func lastKeptRevision() throws -> Int64 {
     if case .earlier(let revision, _) = plan.state { return revision }
+    if let jump = plan.jump { return jump.lastRevisionMax }
     guard plan.state == .latest, case .repair(_, let promise) = plan.verdict else {
       return try related.history().lastRevision
     }
@@ -26,7 +27,8 @@ struct SourceUses {
     _ parts: [SourceReader]
   ) throws -> SourceUse {
     let paths = [other.path] + parts.map(\.path)
-    if paths.contains(where: mending.paths.contains) {
+    let givesEntries = plan.proof?.entries.pieces.contains { $0.log.path == other.path } == true
+    if paths.contains(where: mending.paths.contains) || givesEntries && other.parts == nil {
       return SourceUse(path: other.path, isUsed: true)
     }
     if parts.contains(where: { $0.path != other.path }) {

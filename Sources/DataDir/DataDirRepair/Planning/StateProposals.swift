@@ -186,30 +186,14 @@ struct StateProposals {
   private func plan(keeping state: KeptState, _ step: RepairStep) throws
     -> RepairPlan
   {
-    let all = [parts] + input.peers.map(\.parts)
-    let marks =
-      all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
-      + [related.own.consistentIndex]
-    let index = marks.compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
-    let known = (all.compactMap(\.backend?.revision) + [state.revision]).filter { $0 < .max / 2 }
-    let revision = max(known.max() ?? 0, try revisionOfClients()) + MemberCommands.revisionBump
+    let index = max(RevisionJump.lastIndex(in: input), 1)
+    let revision =
+      input.goal.keepsRevision
+      ? state.revision : try RevisionJump.revision(above: state.revision, input)
     return try proposals.plan(
-      refounding: DatabaseChoice(state, step, index: max(index ?? 0, 1), revision: revision)
+      refounding: DatabaseChoice(state, step, index: index, revision: revision)
     )
   }
-
-  /// Returns the highest revision that a request names or any source has; 0 for none.
-  ///
-  /// It shows an earlier bump, also if the rows since then are lost.
-  private func revisionOfClients() throws -> Int64 {
-    let named =
-      try (parts.wal?.compactions.map(\.revision) ?? [])
-      + related.own.log().writes.compactMap(\.expectedRevision)
-      + related.relatives.map { try $0.source.revision() }
-    // A request can name any number.
-    return named.filter { $0 < MemberCommands.plausibleRevisionBound }.max() ?? 0
-  }
-
 }
 
 /// Returns what some work gives; nil if the files do not lead there.

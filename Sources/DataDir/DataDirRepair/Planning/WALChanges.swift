@@ -22,16 +22,15 @@ struct WALChanges: Sendable {
     guard let log = parts.wal, let path = parts.layout.wal?.path else { return }
     let directory = try WALDirectory(fileSystem: fileSystem, path: path)
     lastIndex = log.lastValidIndex
-    if case .torn(_, let offset) = log.end, let segment = directory.segments.last {
+    if case .torn(_, let offset) = log.tail, log.rest == .zeros || log.rest == .shortened,
+      let segment = directory.segments.last
+    {
       cut = (segment, offset)
     }
     guard log.segments.count == directory.segments.count else { return }
     let count = log.supersededCount(snapshotIndex: parts.snap?.loaded?.index ?? 0)
     superseded = Array(directory.segments.prefix(count))
   }
-
-  /// Whether there is nothing to repair.
-  var isEmpty: Bool { cut == nil && superseded.isEmpty }
 
   /// The changes as steps.
   var steps: [RepairStep] {
@@ -47,7 +46,7 @@ struct WALChanges: Sendable {
   /// The same changes by path.
   var files: FileChanges {
     var changes = FileChanges()
-    if let cut { changes.cuts[cut.segment.path] = cut.byteCount }
+    if let cut { changes.erasures[cut.segment.path] = cut.byteCount }
     changes.hidden = Set(superseded.map(\.path))
     return changes
   }

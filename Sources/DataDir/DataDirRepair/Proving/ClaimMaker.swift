@@ -33,10 +33,7 @@ struct ClaimMaker {
   /// - Throws: `FileError` or `ReplayError` if a source cannot be read.
   func claim(of plan: RepairPlan, _ promise: RepairPromise) throws -> Claim {
     var claim = Claim(try plan.result(promise))
-    var choices = ApplyChoices(
-      minor: plan.report.facts.minor ?? 5,
-      memberID: plan.report.parts?.wal?.metadata?.nodeID ?? 0
-    )
+    let choices = plan.applyChoices
     switch plan.uncompacted ?? plan.database {
     case .file: try describeKeptFile(of: plan, promise, into: &claim)
     case .rebuilt(let rebuild):
@@ -47,7 +44,7 @@ struct ClaimMaker {
       (claim.result.rows, claim.result.buckets) = (
         rebuild.rowSums, rebuild.smallBuckets.mapValues(\.byKey)
       )
-      (claim.result.compaction, choices) = (max(rebuild.report.compactRevision, 0), rebuild.choices)
+      claim.result.compaction = max(rebuild.report.compactRevision, 0)
     case .joined(let joined):
       (claim.base, claim.start) = (.database(try pool.facts(of: joined.source)), try joined.start())
       claim.takeStartAsResult()
@@ -137,7 +134,7 @@ struct ClaimMaker {
     var last = claim.result.lastIndex
     if case .earlier(_, let index) = claim.result.state { last = index ?? claim.start.index }
     guard claim.result.state != .mixed else { return nil }
-    var logs = try pool.logs()
+    var logs = try pool.log().wals
     if last == claim.start.index, case .database(let base) = claim.base {
       logs = [base.log].compactMap { $0 } + logs
     }
@@ -175,6 +172,12 @@ extension DatabaseChange {
 }
 
 extension RepairPlan {
+  /// The release and the flags with which its entries are applied.
+  var applyChoices: ApplyChoices {
+    if case .rebuilt(let rebuild) = database { return rebuild.choices }
+    let id = report.parts?.wal?.metadata?.nodeID ?? 0
+    return ApplyChoices(minor: report.facts.minor ?? 5, memberID: id)
+  }
   /// Describes the WAL and the members that it would write.
   fileprivate func result(_ promise: RepairPromise) throws -> RepairResult {
     var result = RepairResult(

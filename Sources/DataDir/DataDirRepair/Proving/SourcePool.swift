@@ -16,9 +16,8 @@ final class SourcePool {
   private let goal: RepairGoal
   private let segments: [String]
   private let files: any FileSystem
-  /// Whether the WAL has lost its end, and now ends as a copy of the member, which may be older.
-  private let endsWithCopy: Bool
   private var known: [SourceFacts]?
+  private var knownLog: ClusterLog?
 
   /// Prepares to read the sources.
   ///
@@ -26,22 +25,14 @@ final class SourcePool {
   ///   - related: The member and the other sources.
   ///   - goal: Tells whether other members are dropped.
   ///   - segments: Single segments that are named.
-  ///   - unmended: The last entry of the WAL before records of other sources were put in, or nil.
   ///   - files: File system of the segments.
   init(
     _ related: RelatedSources,
     _ goal: RepairGoal,
     segments: [String],
-    unmended: UInt64?,
     on files: any FileSystem
   ) {
     (self.related, self.goal, self.segments, self.files) = (related, goal, segments, files)
-    let wal = related.own.report?.parts?.wal
-    let copies = related.logs.dropFirst().compactMap(\.report?.parts?.wal)
-      .filter { $0.metadata == wal?.metadata }
-    endsWithCopy = copies.contains { copy in
-      unmended ?? .max < wal?.lastValidIndex ?? 0 && copy.lastValidIndex >= wal?.lastValidIndex ?? 0
-    }
   }
 
   private var readers: [SourceReader] { [related.own] + related.relatives.map(\.source) }
@@ -54,7 +45,7 @@ final class SourcePool {
     var found = try readers.map(read)
     for source in readers where isDiscarded(source) && source.report?.origin?.isConnected != false {
       let folder = source.layout.wal?.path ?? source.path
-      for name in source.report?.parts?.wal?.brokenNames ?? [] {
+      for name in source.report?.parts?.wal?.strayNames ?? [] {
         var facts = try segment(at: folder + "/" + name)
         (facts.isOwn, facts.isDiscarded) = (source === related.own, true)
         facts.configurations = source.report?.parts.map { [$0.members] } ?? []
@@ -95,8 +86,21 @@ final class SourcePool {
     try readers.firstIndex { $0 === source }.map { try all()[$0] } ?? read(source)
   }
 
-  /// Returns the WALs that are taken to be of the member's history, its own first.
-  func logs() throws -> [LogFacts] { try related.logs.compactMap { try facts(of: $0).log } }
+  /// Returns the log of the member's history; its own WAL is the first.
+  ///
+  /// A single segment belongs to it if its entries show that.
+  func log() throws -> ClusterLog {
+    if let knownLog { return knownLog }
+    let wals = try related.logs.compactMap { try facts(of: $0).log }
+    let segments = try all().dropFirst(readers.count).compactMap(\.log)
+    var log = try ClusterLog(wals + segments)
+    if !segments.isEmpty {
+      let history = wals.first.map(log.history) ?? []
+      log = try ClusterLog(wals + segments.filter { history.contains($0.path) })
+    }
+    knownLog = log
+    return log
+  }
 
   private func read(_ source: SourceReader) throws -> SourceFacts {
     var facts = try SourceFacts(source)
@@ -110,7 +114,6 @@ final class SourcePool {
       facts.memberID = own.report?.parts?.wal?.metadata?.nodeID
     }
     guard source === own else { return facts }
-    if endsWithCopy { facts.log?.hasEnd = false }
     // The WAL of a wiped member is new, and says nothing about the entries that it had confirmed.
     if related.wasWiped, facts.log?.writes.isEmpty == true {
       (facts.log, facts.configurations) = (nil, [])

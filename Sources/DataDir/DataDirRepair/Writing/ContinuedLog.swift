@@ -32,15 +32,15 @@ struct ContinuedLog {
   /// Term, vote and commit index.
   private(set) var state: HardState
   /// The members after entry `start`.
-  let membership: Membership
+  private(set) var membership: Membership
   /// The run that ends with its entries; empty if it has none.
-  private(set) var entries: Run
+  private(set) var entries: EntrySequence
   /// Index of the last entry.
   private(set) var lastIndex: UInt64
   /// The release that will start with the files.
   let release: WALRelease
   /// The input for rebuilding the v2 store at entry `start`.
-  let v2: V2History
+  private(set) var v2: V2History
   /// Whether configuration changes are replaced by empty entries.
   let dropsMemberChanges: Bool
 
@@ -53,8 +53,19 @@ struct ContinuedLog {
   mutating func skipIndex() {
     start.index = lastIndex + 1
     (lastIndex, state.commit, entries) = (
-      start.index, start.index, Run(endingAt: 0, in: nil, among: [])
+      start.index, start.index, EntrySequence()
     )
+  }
+
+  /// Returns the log that begins after an index, when all of its entries have been applied.
+  func applied(through index: UInt64, members: Membership, v2: V2History) -> ContinuedLog {
+    var log = self
+    log.lastIndex = index
+    log.start.term = state.term
+    log.membership = members
+    log.v2 = v2
+    log.skipIndex()
+    return log
   }
 
   /// Returns the lower of the voter counts at the commit index and at the last entry.
@@ -64,14 +75,13 @@ struct ContinuedLog {
     var voters = Set(confState.voters)
     var committedCount = voters.count
     guard !dropsMemberChanges else { return voters.count }
-    try entries.forEach(after: start.index) { entry, data in
-      guard entry.type == .confChange, let change = ConfChange(ifValid: data.array()) else {
-        return
-      }
+    for entry in try entries.memberChanges(after: start.index) {
+      guard case .confChange(let change) = entry.payload else { continue }
       if change.type == .removeNode { voters.remove(change.nodeID) }
       if change.type == .addNode { voters.insert(change.nodeID) }
       if entry.index <= state.commit { committedCount = voters.count }
     }
+
     return min(committedCount, voters.count)
   }
 

@@ -11,6 +11,7 @@ internal import Histories
 internal import RepairProof
 internal import Replay
 internal import SchemaFormat
+internal import WALFormat
 
 /// Carries out a plan, on a copy of the data directory or in place.
 ///
@@ -76,6 +77,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   var keptDatabaseByteCount: Int {
     get throws(FileError) {
       guard case .file = plan.database, plan.edits.isEmpty, plan.wipedRanges.isEmpty,
+        plan.jump == nil,
         let path = details.1.layout.database?.path, isKept(path)
       else { return 0 }
       return try fileSystem.status(path).byteCount
@@ -115,11 +117,30 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   ) throws -> (any WritableFile)? {
     if try !fileSystem.exists(member + "/snap") { try fileSystem.createDirectory(member + "/snap") }
     if let log { try fileSystem.remove(log) }
+    if let jump = plan.jump { return try writeFiles(to: member, log: log ?? member + "/wal", jump) }
     return try runner.together {
       try writeDatabase(to: member + "/snap/db", isShared: shared == .withDatabase)
     } and: {
       try writeLog(to: member, at: log ?? member + "/wal", isShared: shared != .none)
     }
+  }
+
+  /// Writes the database, holds it to the proof, and then lets its revision jump.
+  private func writeFiles(to member: String, log: String, _ jump: RevisionJump) throws -> (
+    any WritableFile
+  )? {
+    let path = member + "/snap/db"
+    let file = try writeDatabase(to: path, isShared: false)
+    if jump.pending != nil, file != nil {
+      let verifier = Verifier(fileSystem, runner: runner, progress: progress)
+      try holdToProof(try verifier.verify(path, follower: RowSumKeeper()))
+    }
+    try jump.carryOut(on: path, of: fileSystem).write(
+      wal: log,
+      snap: member + "/snap",
+      on: fileSystem
+    )
+    return file
   }
 
   /// Writes the database, which is not durable yet; returns nil if there is nothing to sync.
@@ -151,10 +172,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       )
       file = try fileSystem.openForWriting(newDatabase)
     }
-    guard !plan.edits.isEmpty else { return file }
-    try DatabaseEdit.run(on: newDatabase, of: fileSystem) { edit throws(BoltStoreError) in
-      for change in plan.edits { try change.apply(to: edit) }
-    }
+    if !plan.edits.isEmpty { try plan.edits.apply(to: newDatabase, of: fileSystem) }
     return file
   }
 
@@ -191,7 +209,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     let file = try FileCopy(fileSystem, reading: plan.reader, progress: progress).copyWithoutSync(
       changes.substitutes[source] ?? source,
       to: target,
-      byteCount: changes.cuts[source]
+      byteCount: changes.cuts[source] ?? changes.erasures[source]
     )
     if let patch = changes.patches[source] { try file.write(patch.bytes, at: patch.offset) }
     return file
@@ -222,17 +240,24 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     try fileSystem.createDirectory(target)
     let segments = try WALDirectory(fileSystem: plan.reader, path: source).segments
       .filter { !plan.changes.hidden.contains($0.path) }
-    for segment in segments {
-      // A server goes on writing to the last one.
-      let isShared = isShared && segment.path != segments.last?.path
+    for segment in segments.dropLast() {
       try copy(segment.path, to: target + "/" + segment.fileName, isShared: isShared)
     }
+    guard let last = segments.last else { return }
+    // A server goes on writing to this one. Without its reserve, it would look truncated.
+    let path = target + "/" + last.fileName
+    let file = try copyWithoutSync(last.path, to: path)
+    let isShortened = !isKept(last.path) || plan.changes.erasures[last.path] != nil
+    if isShortened || details.1.wal?.rest != .zeros {
+      try file.allocate(byteCount: SegmentEncoder.segmentByteCount)
+    }
+    try file.sync()
   }
 
   /// Whether all buckets but `key` are as planned, if the database was written anew from the log;
   /// otherwise true.
   private func hasSmallBuckets(_ path: String) throws -> Bool {
-    guard case .rebuilt(let rebuild) = plan.database else { return true }
+    guard case .rebuilt(let rebuild) = plan.database, plan.jump == nil else { return true }
     let layout = try DataDirLayout(path, on: fileSystem)
     guard let path = layout.database?.path else { return false }
     let edited: [EtcdBucket] = plan.edits.isEmpty ? [] : [.members, .membersRemoved]
@@ -247,7 +272,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     throws
   {
     try runner.together {
-      try holdToProof(try verify(path, promise))
+      let written = try verify(path, promise)
+      // A database to which entries were applied was held to the proof before.
+      if plan.jump?.pending == nil { try holdToProof(written) }
     } and: {
       try database?.sync()
     }
@@ -313,6 +340,15 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   }
 }
 
+extension [DatabaseChange] {
+  /// Makes the changes in one commit.
+  func apply(to path: String, of files: any WritableFileSystem) throws(MemberFilesError) {
+    try DatabaseEdit.run(on: path, of: files) { edit throws(BoltStoreError) in
+      for change in self { try change.apply(to: edit) }
+    }
+  }
+}
+
 extension DatabaseChange {
   fileprivate func apply(to edit: DatabaseEdit) throws(BoltStoreError) {
     switch self {
@@ -347,8 +383,6 @@ extension DatabaseChange {
 package enum RepairError: Error, Equatable, Sendable {
   /// The log has other entries than when the repair was planned.
   case logChanged
-  /// A file to be written already exists, with other content.
-  case occupied(path: String)
   /// The result failed its check, and did not get its name.
   case unverified(path: String, reason: String)
 
@@ -356,7 +390,6 @@ package enum RepairError: Error, Equatable, Sendable {
   package var message: String {
     switch self {
     case .logChanged: "the WAL has changed since the repair was planned; is etcd still running?"
-    case .occupied(let path): "\(path): already exists with other content; move it away first"
     case .unverified(let path, let reason): "\(path): the check of the result failed: \(reason)"
     }
   }

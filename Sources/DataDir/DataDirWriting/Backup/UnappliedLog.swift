@@ -38,11 +38,6 @@ package struct UnappliedLog {
     missing += [try CopyProof(of: own, through: last, in: [own]).doubt()].compactMap { $0 }
   }
 
-  /// Whether the log ends in a torn write.
-  ///
-  /// After a power cut, no client was told that this write had succeeded.
-  package var endsInTornWrite: Bool { continuation.survey.isTorn }
-
   /// Entries that the result holds although the member did not know that they were committed.
   ///
   /// A client may have been told that they succeeded. If not, the other members may have replaced

@@ -54,7 +54,6 @@ package struct ExportQuery {
       return isWanted
     }
     var found = try query.keys(at: moment)
-    found.lacksTornWrite = try moment == .end && history.endsInTornWrite()
     found.isPart = isFiltered || interval != .all
     found.damage += try found.doubts(by: history, at: moment, withAllBuckets: needsAllBuckets)
     return found

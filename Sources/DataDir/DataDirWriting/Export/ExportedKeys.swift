@@ -31,8 +31,6 @@ package struct ExportedKeys {
   package private(set) var databasePath: String?
   /// The applied entries that may not be committed; nil for none.
   package private(set) var uncertainEntries: ClosedRange<UInt64>?
-  /// Whether they are the last state, and the WAL ends in a torn write.
-  package internal(set) var lacksTornWrite = false
   /// Whether they were chosen among all keys.
   var isPart = false
   private var read: (Key) throws -> KeyValue?

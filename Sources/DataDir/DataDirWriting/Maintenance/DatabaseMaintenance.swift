@@ -204,7 +204,8 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     if source.layout.kind == .dataDir {
       let count = source.report.facts.members.count
       if count > 1 { throw MaintenanceRefusal.severalMembers(count) }
-      guard source.report.parts?.wal?.end == .clean else { throw MaintenanceRefusal.noLog }
+      guard source.report.parts?.wal?.tail == .clean, source.report.parts?.wal?.rest != .short
+      else { throw MaintenanceRefusal.noLog }
       // The new database would count the missing entries as applied, and so hide their loss.
       if let reason = try UnappliedLog(of: source, on: fileSystem, progress: progress).missing.first
       {

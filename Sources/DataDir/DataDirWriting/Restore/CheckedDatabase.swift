@@ -53,9 +53,12 @@ package struct CheckedDatabase: Sendable {
     guard let part = layout.database else { throw DatabaseRefusal.noDatabase(path: path) }
     self.path = part.path
     let locked = layout.lockedDatabase?.path ?? part.path
-    lock = try Self.locked(try fileSystem.exists(locked) ? locked : part.path, on: fileSystem)
+    let guarded = try fileSystem.exists(locked) ? locked : part.path
+    // The check would take our lock for that of a server. It notices files that change meanwhile.
+    try Self.locked(guarded, on: fileSystem).unlock()
     let report = try ReplayAudit(fileSystem, runner: runner, progress: progress)
       .verify(path, walDirectory: walDirectory).report
+    lock = try Self.locked(guarded, on: fileSystem)
     self.report = report
     let accepted = acceptsLoss ? Self.missingRows : []
     acceptedProblems = accepted

@@ -74,8 +74,8 @@ extension Advice {
 
   /// For a full disk.
   static let freeDisk = Advice(
-    "Free space on the disk: move other files, old backups, `*.broken` files and `db.tmp.*` away, "
-      + "but never a `.wal` file. Then start etcd again.",
+    "Free space on the disk: move other files, old backups, `*.snap.broken` and `db.tmp.*` away, "
+      + "but no segment of the WAL, nor its `.broken` copy. Then start etcd again.",
     ["df -h DIR", "du -sh DIR/member/snap DIR/member/wal"]
   )
 

@@ -107,6 +107,18 @@ extension Problem {
     traits: [.hasOwnSteps, .spoilsDatabase],
     redacts: .details
   )
+  /// D7: a segment is another kind of file.
+  package static let segmentOfOtherFormat = Problem(
+    "file.segment-other-format",
+    "D7",
+    "a segment of the WAL is another kind of file",
+    .error,
+    .wal,
+    consequence: "etcd refuses to start, or cuts the file off as a torn write; get the original",
+    evidence: .stage(0, loses: .log),
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
   /// D8: the disk has no room for the next segment of the log.
   package static let diskFull = Problem(
     "file.disk-full",

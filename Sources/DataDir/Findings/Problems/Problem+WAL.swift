@@ -102,7 +102,7 @@ extension Problem {
     .notice,
     .wal,
     consequence:
-      "etcd ignores it; it has the bytes that were cut off, mostly one incomplete record",
+      "etcd ignores it; keep it as long as its segment, since it shows why that has no reserve",
     evidence: .stage(0),
     redacts: .detailsOfKey
   )
@@ -119,20 +119,6 @@ extension Problem {
     evidence: .stage(0),
     traits: .leavesDataIntact,
     redacts: .key
-  )
-  /// The last segment is full, and a server begins the next one before it acknowledges more.
-  package static let lastSegmentFull = Problem(
-    "wal.last-segment-full",
-    "W1",
-    "newest WAL writes may be gone",
-    .warning,
-    .wal,
-    consequence:
-      "unless etcd was killed just then, newer segments are missing, and etcd starts without "
-      + "their writes; look for them, or name another member or a later backup too",
-    evidence: .stage(0),
-    traits: .leavesDataIntact,
-    redacts: .detailsOfKey
   )
   /// A temporary directory from the creation of the log.
   package static let leftoverDirectory = Problem(

@@ -6,18 +6,59 @@ extension Problem {
 
   // W8: torn tails and corruption.
 
-  /// The consequence of a torn tail.
-  ///
-  /// The directory alone does not show whether the lost write had been synced. The commit index and
-  /// the consistent index show which entries must exist, but not which one was the last.
-  ///
-  /// - Parameter lastIndex: The last entry that the log still has; nil if not known.
-  /// - Returns: What etcd does, and what may be lost.
-  package static func tornConsequence(after lastIndex: UInt64?) -> String {
-    let later = lastIndex.map { "writes after entry \($0)" } ?? "the last writes"
-    return "etcd cuts it off at its next start; harmless after a power cut, but if there was none, "
-      + "\(later) may be lost from the WAL: compare with any other member first"
-  }
+  /// The last segment has no zeros after its last write.
+  package static let truncated = Problem(
+    "wal.truncated",
+    "W8",
+    "the WAL is truncated",
+    .error,
+    .wal,
+    consequence: "any number of acknowledged writes may be missing; a power cut does not shorten "
+      + "the file, but a copy that broke off does",
+    references: ["etcd#15699"],
+    evidence: .stage(0, loses: .log),
+    traits: [.logEndsEarly, .spoilsLog],
+    redacts: .detailsOfKey
+  )
+  /// A segment was truncated, etcd has gone on, and the database fits the WAL.
+  package static let truncatedEarlier = Problem(
+    "wal.truncated-earlier",
+    "W8",
+    "the WAL was truncated, and etcd has gone on",
+    .warning,
+    .wal,
+    consequence: "nothing is wrong now, but the last writes before the cut may be lost, and their "
+      + "revisions given out again; restart the clients that keep a cache",
+    evidence: .stage(0),
+    redacts: .detailsOfKey
+  )
+  /// The same, but the database was ahead of the cut.
+  package static let ranOnTruncatedLog = Problem(
+    "wal.ran-on-truncated",
+    "W8",
+    "the WAL was truncated, and etcd has run on it since",
+    .error,
+    .wal,
+    consequence: "etcd has skipped the new entries whose indexes the database had applied, and has "
+      + "not answered them; a member that joins may get these entries, and then has other keys",
+    references: ["etcd#15699"],
+    evidence: .stage(0, loses: .log),
+    traits: [.logEndsEarly, .spoilsLog],
+    redacts: .detailsOfKey
+  )
+  /// A request that may be valid, and is nested more deeply than the decoder follows.
+  package static let entryUnread = Problem(
+    "wal.request-unread",
+    "W9",
+    "a request is nested too deeply to be checked",
+    .warning,
+    .wal,
+    consequence: "etcd applies it; Assay does not compare the rows with this WAL, and a repair "
+      + "takes the entry for a hole",
+    evidence: .stage(0),
+    traits: .leavesDataIntact,
+    redacts: .detailsOfKey
+  )
 
   /// A write at the very end that never finished.
   package static let tornTail = Problem(
@@ -26,7 +67,7 @@ extension Problem {
     "torn tail",
     .warning,
     .wal,
-    consequence: tornConsequence(after: nil),
+    consequence: "etcd cuts it off at its next start; no client was told that it had succeeded",
     references: ["etcd#5230", "etcd#14114", "etcd#14025"],
     evidence: .stage(0, loses: .log),
     traits: [.spoilsLog, .mendedAsWarning],
@@ -137,6 +178,18 @@ extension Problem {
     .wal,
     consequence: "etcd panics when it applies the entry",
     references: ["etcd#13456"],
+    evidence: .stage(0, loses: .log),
+    traits: [.panicsWhenApplied, .spoilsLog],
+    redacts: .detailsOfKey
+  )
+  /// The type of a record has no checksum, and a hard state also decodes as an entry.
+  package static let stateAsEntry = Problem(
+    "wal.state-as-entry",
+    "W9",
+    "a hard state is marked as an entry",
+    .error,
+    .wal,
+    consequence: "etcd puts it in the place of an entry, and panics when it applies that",
     evidence: .stage(0, loses: .log),
     traits: [.panicsWhenApplied, .spoilsLog],
     redacts: .detailsOfKey

@@ -51,8 +51,10 @@ package struct DataLoss: Equatable, Sendable {
     case unusedSource(String)
     /// All keys, because each has its newest value that can be read, whatever the others have.
     case mixedTimes
-    /// Writes in a torn tail after an entry; after a power cut none of them was acknowledged.
-    case tornWrites(after: UInt64)
+    /// What a truncated WAL had after an entry, before etcd went on from there.
+    case truncatedWrites(after: UInt64)
+    /// Those of some entries that the database lacks, and that etcd seems to have skipped.
+    case skippedEntries(ClosedRange<UInt64>)
     /// Rows at a path that no entry of the log has made, so that no new member gets them.
     case unloggedRows(of: String)
     /// Overwritten and deleted values.
@@ -107,7 +109,8 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether it is about the log, so that another database cannot make up for it.
   package var isOfEntries: Bool {
     switch subject {
-    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites,
+    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .truncatedWrites,
+      .skippedEntries,
       .cutEntries:
       true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
@@ -144,9 +147,6 @@ package struct DataLoss: Equatable, Sendable {
   /// Number of keys that were last written before a lost revision, which may have changed them.
   package var olderKeyCount: Int { if case .revisions(_, let count) = subject { count } else { 0 } }
 
-  /// Whether it is no loss after a power cut, which its text says itself.
-  package var isOfTornTail: Bool { if case .tornWrites = subject { true } else { false } }
-
   /// About how many writes it concerns.
   private var size: Double {
     switch subject {
@@ -159,7 +159,9 @@ package struct DataLoss: Equatable, Sendable {
     case .leasesOfKeys: 0
     case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows,
       .bucket, .passwords,
-      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told,
+      .v2Keys, .unprovenSource, .unusedSource, .truncatedWrites, .skippedEntries, .unloggedRows,
+      .history, .backup,
+      .told,
       .otherHistory:
       Double(max(keys.count, 1))
     }
@@ -184,7 +186,7 @@ extension DataLoss {
       switch kind {
       case .lost: ""
       case .changed: "the present state of "
-      case .mayBeLost: isOfTornTail ? "" : "perhaps "
+      case .mayBeLost: "perhaps "
       case .doubtful: "certainty about "
       }
     return how + text
@@ -244,8 +246,11 @@ extension DataLoss {
       "what comes from \(shown(path)): nothing proves that it is of this history"
     case .unusedSource(let path): "later writes that \(shown(path)) has, if it is of this history"
     case .mixedTimes: "all keys: each has its newest readable value, and some may be missing"
-    case .tornWrites(let index):
-      "writes after entry \(index), unless the torn tail comes from a power cut"
+    case .skippedEntries(let range):
+      "the writes among \(Self.text(ofEntries: range)) that the database lacks: etcd seems to have "
+        + "skipped them without an answer, but no `.broken` file proves that"
+    case .truncatedWrites:
+      "the last writes before the WAL was truncated, if the database did not have them yet"
     case .unloggedRows(let path):
       "the rows of \(shown(path)) that no entry has made: a member that joins may get only the WAL"
     case .history(let revision): "the history before revision \(revision), but no current key"

@@ -45,10 +45,8 @@ package struct RecoveryOption: Equatable, Sendable {
       suitsKubernetes
       ? "Suits Kubernetes: the revision does not go back."
       : "With Kubernetes, restart the API servers afterwards: their caches may have what is lost."
-    return losses.condensed.map { loss in
-      // The proof takes a torn write for what it looks like.
-      (grade == .whole ? "One doubt remains: it LOSES " : "LOSES ") + loss.clause + loss.keyNote
-    }
+    return losses.condensed.map { "LOSES " + $0.clause + $0.keyNote }
+
       + (isOneOfSeveral ? [fit] : [])
   }
 

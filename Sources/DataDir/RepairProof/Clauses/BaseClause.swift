@@ -310,10 +310,11 @@ struct BaseClause {
   /// An overflow page has no header, so after lost writes only an entry or a copy proves it.
   private func overflowingRows(of database: DatabaseFacts, _ copies: [Copy]) -> [Objection] {
     guard database.hasLostWrites else { return [] }
+    let logged = ContentTable(pool.own.log?.writes[...] ?? [])
     let rows = database.rows.filter { row in
       row.overflows && row.isSame(as: pool.served[row.content.key])
         && !pool.puts.contains(row.content)
-        && pool.own.log?.writes.contains { $0.content == row.content } != true
+        && !logged.contains(row.content)
         && !copies.dropFirst().contains { $0.database.hasIntact(row) }
     }
     return rows.isEmpty

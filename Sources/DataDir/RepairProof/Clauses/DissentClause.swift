@@ -20,7 +20,7 @@ struct DissentClause {
       entries(of: source) + (source.database.map { database($0, of: source) } ?? [])
     }
     return ofSources + entriesDroppedByForce() + entriesBeforeBase() + logSetAside()
-      + replacedEntries() + otherOutcomes() + changedRows()
+      + skippedEntries() + replacedEntries() + otherOutcomes() + changedRows()
   }
 
   // MARK: Entries
@@ -83,7 +83,9 @@ struct DissentClause {
         base.index = .max
       }
     }
-    let puts = EarlierPuts(log, upTo: pool.own.settledIndex, base.rows, compaction: base.compaction)
+    var puts = EarlierPuts(log, upTo: pool.own.settledIndex, base.rows, compaction: base.compaction)
+    // A file that was cut says nothing against the database beside it.
+    puts.isTruncated = log.isTruncated && pool.claim.base.source?.path == pool.own.path
     guard end < base.index, !pool.sharesEntry(pool.claim.base.source?.log),
       let first = puts.firstMissingIndex
     else { return [] }
@@ -119,6 +121,12 @@ struct DissentClause {
     return (keys.isEmpty ? [] : [Objection(.doubtful, .unprovenSource(path), keys: keys)])
       + [Objection(.mayBeLost, .unreadableRows([2 ... .max]))]
       + (Settings.buckets + [.members]).map { Objection(.mayBeLost, $0) }
+  }
+
+  /// Without a copy that shows the cut, a database of another history has the same signs as one on
+  /// which etcd has skipped entries.
+  private func skippedEntries() -> [Objection] {
+    pool.own.resumption?.unprovenIndexes.map { [Objection(.mayBeLost, .skippedEntries($0))] } ?? []
   }
 
   /// A root page of the member shows an applied entry that has a later term in the run.

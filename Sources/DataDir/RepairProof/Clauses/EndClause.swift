@@ -17,10 +17,7 @@ struct EndClause {
   func objections() -> [Objection] {
     guard pool.claim.result.state == .latest else { return laterChanges() }
     var found = pool.sources.flatMap { entries(of: $0) + rows(of: $0) }
-    if !logs.hasOwn, !logs.areOthersEnough {
-      let known = pool.sources.filter(\.isOwn).map(pool.lastMark).reduce(last, max)
-      found.append(Objection(.mayBeLost, .entriesAfter(min(known, .max - 1))))
-    }
+    if !logs.hasOwn, !logs.areOthersEnough { found += missingEnd() }
     if !found.isEmpty, hasUntiedIndex {
       let later = DataLoss.Subject.revisions(
         [min(pool.revision, .max - 1) + 1 ... .max],
@@ -30,6 +27,16 @@ struct EndClause {
     }
     let usesV2 = pool.sources.contains(where: \.usesV2)
     return found + (usesV2 && !found.isEmpty ? [Objection(.mayBeLost, .v2Keys)] : [])
+  }
+
+  /// Returns what may have followed where the member's WAL has lost its end.
+  private func missingEnd() -> [Objection] {
+    let earlier = pool.own.resumption.map {
+      Objection(.mayBeLost, .truncatedWrites(after: $0.index))
+    }
+    if let earlier, pool.own.log?.end == .cutEarlier { return [earlier] }
+    let known = pool.sources.filter(\.isOwn).map(pool.lastMark).reduce(last, max)
+    return [earlier, Objection(.mayBeLost, .entriesAfter(min(known, .max - 1)))].compactMap { $0 }
   }
 
   /// Whether no entry ties the index of the base to its rows, or to the member's log.
@@ -50,7 +57,9 @@ struct EndClause {
   private func mark(of source: SourceFacts) -> UInt64 {
     let mark = pool.lastMark(of: source)
     guard !pool.claim.result.isAlone else { return mark }
-    if isOfMember(source) { return logs.areOthersEnough ? min(source.commit, mark) : mark }
+    if isOfMember(source) {
+      return logs.othersKeep(after: last, through: mark) ? min(source.commit, mark) : mark
+    }
     if !logs.hasOwn, logs.sources.contains(where: { $0.path == source.path }) { return mark }
     return logs.showsOwnIsOld(source) ? source.commit : 0
   }

@@ -4,7 +4,7 @@ internal import SchemaFormat
 
 /// The entries after the base have their checksums and no gap, and no WAL has overwritten them.
 ///
-/// ``Run`` has joined the pieces. A member of several may keep entries that are overwritten
+/// `ClusterLog` has joined the pieces. A member of several may keep entries that are overwritten
 /// elsewhere, as long as it has not applied them: its leader replaces them.
 struct RunClause {
   private let pool: Pool

@@ -1,5 +1,5 @@
 package import DataDirCheck
-package import EtcdMessages
+internal import EtcdMessages
 package import Findings
 package import SchemaFormat
 
@@ -24,6 +24,8 @@ package struct SourceFacts: Sendable {
   package var database: DatabaseFacts?
   /// Its WAL, if it has a segment.
   package var log: LogFacts?
+  /// Where etcd has gone on from a truncated WAL; nil if it has not.
+  package var resumption: Resumption?
   /// The highest index that a snapshot file, a digest or `verify` shows as committed.
   package var snapshotIndex: UInt64 = 0
   /// The members after its last committed entry, and after each later change.
@@ -99,46 +101,19 @@ package struct DatabaseFacts: Sendable {
   var showsEnd: Bool { spans.last?.upperBound.main == .max }
 }
 
-/// What was read of a WAL; only records with a right checksum count.
-package struct LogFacts: Sendable {
-  /// Calls a body with each readable entry and its data, from the segment with an index on.
-  package typealias Reader = @Sendable (UInt64, (EntryView, RawSpan) -> Void) throws -> Void
+/// A start of etcd on a truncated WAL.
+package struct Resumption: Sendable {
+  /// The last entry before the cut.
+  let index: UInt64
+  /// The entries that only seem to have been skipped, because no `.broken` file shows the cut.
+  let unprovenIndexes: ClosedRange<UInt64>?
 
-  /// Path of the WAL, or of a single segment.
-  package let path: String
-  /// The entries that it has not overwritten itself, by index.
-  package var entries: [HashedEntry] = []
-  /// The writes of keys that they ask for.
-  package var writes: [HashedWrite] = []
-  /// Their other changes; the name is the key in the bucket, if the entry has only one.
-  package var changes: [(index: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
-  /// The entries that raise or clear an alarm.
-  package var alarms: [(index: UInt64, isRaised: Bool)] = []
-  /// The indexes of the entries, in sequences without a gap.
-  package var runs: [ClosedRange<UInt64>] = []
-  /// The highest commit index.
-  package var commit: UInt64 = 0
-  /// The last index that an entry, a snapshot or the name of a segment shows.
-  package var lastIndex: UInt64 = 0
-  /// Whether it shows where it ends: in zeros, at a record, or in a torn write.
-  package var hasEnd = false
-  /// Whether it ends in a torn write.
-  package var isTorn = false
-  /// Whether records can be read behind a torn write.
-  package var goesOnBehindTear = false
-  /// The last term and vote; nil if damage may hide a later one.
-  package var vote: HardState?
-  /// Whether it begins with the first entry of a cluster that had no data.
-  package var isFounding = false
-  /// The index at which a restore began it; nil if it shows none.
-  package var restoreIndex: UInt64?
-  /// The last entry that the repair which began it has taken from older files; 0 for none.
-  package var repairedIndex: UInt64 = 0
-  /// The entries that `--force-new-cluster` has dropped; their writes are among ``writes``.
-  package var droppedByForce: [ClosedRange<UInt64>] = []
-  /// Reads the entries again; nil if only their hashes are at hand.
-  package var reader: Reader?
-
-  /// Describes a WAL of which nothing can be read.
-  package init(path: String) { self.path = path }
+  /// Describes the start; nil if the WAL shows none.
+  package init?(_ wal: WALReport) {
+    guard let index = wal.resumedIndex ?? wal.skippedIndexes.map({ $0.lowerBound - 1 }) else {
+      return nil
+    }
+    self.index = index
+    unprovenIndexes = wal.resumedIndex == nil ? wal.skippedIndexes : nil
+  }
 }

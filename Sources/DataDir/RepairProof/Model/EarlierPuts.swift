@@ -13,6 +13,8 @@ struct EarlierPuts {
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
   var mayRefuse: Bool
+  /// Whether the WAL was cut, and so may end before all that a compaction has left.
+  var isTruncated = false
   /// Whether the WAL has every write since the cluster was founded.
   private let isFromStart: Bool
   /// Whether it has a gap, or a put that keeps its value: either may have made any row.
@@ -35,7 +37,9 @@ struct EarlierPuts {
   /// Returns the puts after the last one that has a row; all of them if none has.
   private func afterLastRow() -> [HashedWrite] {
     let stored = ContentTable(rows, where: \.isPut)
-    guard let kept = puts.last(where: { stored[$0.content] != nil }) else { return puts }
+    guard let kept = puts.last(where: { stored[$0.content] != nil }) else {
+      return isTruncated && compaction > 1 ? [] : puts
+    }
     guard let revision = stored[kept.content].map({ rows[$0].sum.main }), revision >= compaction,
       revision == rows.last(where: \.isPut)?.sum.main
     else { return [] }
@@ -76,17 +80,22 @@ struct EarlierPuts {
   /// Another put of the WAL may have come first; so may one before the WAL, unless that has the row.
   private func withoutSuccessor() -> [HashedWrite] {
     guard puts.contains(where: { $0.expectedRevision != nil }) else { return [] }
-    let versions = Dictionary(grouping: rows.indices) { rows[$0].content.key }
+    var earliest = ContentTable(for: rows.indices, key: { [rows] in rows[$0].content.key })
+    // For each row, from the last one back, the next row of its key.
+    let successors = rows.indices.reversed().map { earliest.insert($0).map(Int32.init) }
     let written = ContentTable(puts[...])
     return puts.filter { put in
       guard let expected = put.expectedRevision, put.succeeds(at: expected) == true,
-        let rows = versions[put.content.key]?.lazy.map({ self.rows[$0] }),
-        case let next = rows.partitioningIndex(where: { $0.sum.main > expected }),
-        next > 0, rows[next - 1].sum.main == expected, rows[next - 1].isPut
+        case let start = rows.partitioningIndex(where: { $0.sum.main >= expected }),
+        let own = (start..<rows.endIndex).prefix(while: { rows[$0].sum.main == expected })
+          .last(where: { rows[$0].content.key == put.content.key }),
+        rows[own].isPut
       else { return false }
-      return next == rows.count
-        || rows[next].isPut && !written.contains(rows[next].content) && !mayHideRow
-          && (isFromStart || written.contains(rows[next - 1].content))
+      guard let next = successors[rows.endIndex - 1 - own].map({ rows[Int($0)] }) else {
+        return true
+      }
+      return next.isPut && !written.contains(next.content) && !mayHideRow
+        && (isFromStart || written.contains(rows[own].content))
     }
   }
 }

@@ -1,4 +1,4 @@
-internal import Applying
+package import Applying
 internal import BackendStore
 internal import BoltStore
 internal import ByteCoding
@@ -6,7 +6,7 @@ internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
-internal import EtcdMessages
+package import EtcdMessages
 internal import KeyIndexing
 internal import MVCCStore
 internal import ProtoWire
@@ -38,7 +38,9 @@ struct History: Sendable {
   /// Applies the entries up to `last`, and keeps the states after some of them.
   ///
   /// - Throws: `FileError` if a source cannot be read.
-  init(_ claim: Claim, _ run: Run, through last: UInt64, keeping indexes: Set<UInt64>) throws {
+  init(_ claim: Claim, _ run: EntrySequence, through last: UInt64, keeping indexes: Set<UInt64>)
+    throws
+  {
     let start = claim.start
     (rows, startIndex, revisions) = (start.rows, start.index, [start.revision])
     let settings = Settings(start.buckets)
@@ -86,7 +88,7 @@ struct History: Sendable {
 
   /// Stops at the first entry that cannot be read or applied.
   private mutating func apply(
-    _ run: Run,
+    _ run: EntrySequence,
     through last: UInt64,
     to storage: HashingStorage,
     _ claim: Claim,
@@ -143,7 +145,7 @@ extension StateMachine {
   }
 
   /// Applies an entry; the members of a base may be those of another cluster, and do not matter.
-  fileprivate func replay(_ entry: EntryView, _ data: RawSpan) throws {
+  package func replay(_ entry: EntryView, _ data: RawSpan) throws {
     if let id = EntryPayload(forV2Store: entry, data)?.publishedRecord?.id,
       !cluster.members.contains(where: { $0.id == id })
     {

@@ -2,10 +2,10 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import SchemaFormat
 
-/// Which members have a WAL with all that they ever stored, and whether these meet every quorum.
+/// Which WALs of a claim show their end and reach every mark of their member.
 ///
-/// An acknowledged write is in the WALs of a quorum. So if every quorum has a member whose WAL is
-/// intact, no such write lies beyond these WALs.
+/// `KnownEnds` tells whether these meet every quorum.
+
 struct IntactLogs {
   /// The directories whose WAL has its end, and reaches every mark of its member.
   let sources: [SourceFacts]
@@ -30,7 +30,7 @@ struct IntactLogs {
     }
     let hasRequest = pool.run.entries.contains(where: \.isUnique)
     untold = pool.sources.filter { [members] source in
-      !hasRequest && source.isDirectory && source.log?.hasEnd == true
+      !hasRequest && source.isDirectory && source.log?.end.isKnown == true
         && !members.contains { $0.memberID == source.memberID }
     }
     let newest = members.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
@@ -47,8 +47,11 @@ struct IntactLogs {
       // If its disk has lost writes of the database, the tear may hide more: such a WAL vouches for
       // no other voter.
       let vouches = !member.isOwn || dropsVoters
-      return log.hasEnd && (!vouches || !log.isTorn || member.database?.isWhole == true)
-        && !(log.goesOnBehindTear && isAlone)
+      // Behind the tear, a commit of the torn entry may be of a later write, and so show an answer.
+      let mayBeAnswered = log.end == .torn && log.committed.last?.upperBound ?? 0 > log.lastIndex
+      return log.end.isKnown && !(mayBeAnswered && isAlone)
+        && (!vouches || log.end != .torn || member.database?.isWhole == true)
+
         && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
         && pool.lastAppliedEntry(of: member) <= log.lastIndex
         && !(member.isOwn && member.database?.lastRevision ?? 0 > pool.history.revision
@@ -62,7 +65,16 @@ struct IntactLogs {
   /// Whether the WALs of the other members meet every quorum, as those of a running quorum do.
   var areOthersEnough: Bool { pool.claim.runningQuorum != nil || meetEveryQuorum(withOwn: false) }
 
-  /// Whether all intact WALs do.
+  /// Returns whether the other members have an intact copy of each entry that may be committed.
+  func othersKeep(after last: UInt64, through mark: UInt64) -> Bool {
+    guard pool.claim.runningQuorum == nil else { return true }
+    let others = sources.filter { !$0.isOwn }.compactMap(\.log)
+    let bound = min(mark, others.map(\.lastIndex).max() ?? 0)
+    return areOthersEnough
+      && (bound <= last || (last + 1...bound).subtracting(others.flatMap(\.runs)).isEmpty)
+  }
+
+  /// Whether all intact WALs meet every quorum.
   var areEnough: Bool { meetEveryQuorum(withOwn: true) }
 
   /// The other members that lack a committed entry, if the WALs of the rest are not enough.
@@ -79,7 +91,7 @@ struct IntactLogs {
   func showsOwnIsOld(_ source: SourceFacts) -> Bool {
     let voters = (source.configurations.first ?? configurations.first ?? []).voterIDs
     return source.commit > pool.own.log?.lastIndex ?? 0 && counts(source)
-      && missingCount(of: sources + untold, at: source.commit, among: voters) > 0
+      && KnownEnds(sources + untold).oldCopyCount(among: voters, commit: source.commit) > 0
   }
 
   /// Whether the commit index of a source can be set beside the WALs.
@@ -91,28 +103,19 @@ struct IntactLogs {
 
   private func meetEveryQuorum(withOwn: Bool) -> Bool {
     let commit = pool.sources.filter(counts).map(\.commit).max() ?? 0
+    let ends = KnownEnds(sources.filter { withOwn || !$0.isOwn })
     return !configurations.isEmpty
-      && configurations.map(\.voterIDs).allSatisfy { voters in
-        let count = sources.count { ($0.isOwn ? withOwn : true) && voters.contains($0.memberID) }
-        let oldCount = missingCount(
-          of: sources.filter { withOwn || !$0.isOwn },
-          at: commit,
-          among: voters
-        )
-        return count > 0 && count - oldCount >= voters.count - voters.count / 2
-      }
+      && configurations.allSatisfy { ends.meetEveryQuorum(of: $0.voterIDs, commit: commit) }
   }
+}
 
-  /// Returns how many WALs may be old copies, because too few voters can have a committed entry.
-  private func missingCount(of sources: [SourceFacts], at index: UInt64, among voters: [UInt64?])
-    -> Int
-  {
-    let lacking = sources.filter {
-      $0.log?.lastIndex ?? .max < index && voters.contains($0.memberID)
-    }
-    // Nothing tells which of the other members are the old ones.
-    let deficit = min(voters.count / 2 + 1 - (voters.count - lacking.count), lacking.count)
-    return deficit > 0 ? max(deficit, lacking.count { !$0.isOwn }) : 0
+extension KnownEnds {
+  fileprivate init(_ sources: [SourceFacts]) {
+    self.init(
+      sources.map {
+        Member(id: $0.memberID, lastIndex: $0.log?.lastIndex ?? .max, isTakenAsCurrent: $0.isOwn)
+      }
+    )
   }
 }
 

@@ -48,7 +48,7 @@ struct Overlap {
   private var keyCounts: [Int64: Int] = [:]
 
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  init(_ start: Claim.Start, _ run: Run) {
+  init(_ start: Claim.Start, _ run: EntrySequence) {
     (rows, revision) = (start.rows, start.revision)
     newest = ContentTable(for: rows.indices, key: { [rows] in rows[$0].content.key })
     let switches = run.pieces.flatMap(\.log.changes).filter {

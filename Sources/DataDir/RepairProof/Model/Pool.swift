@@ -18,7 +18,7 @@ final class Pool {
 
   let claim: Claim
   let own: SourceFacts
-  let run: Run
+  let run: EntrySequence
   let history: History
   /// The last revision of the result.
   let revision: Int64
@@ -34,8 +34,16 @@ final class Pool {
   init(_ claim: Claim, _ named: [SourceFacts]) throws {
     var all = named
     all[0].memberID = all[0].memberID ?? claim.result.memberID
+    let log = try ClusterLog(
+      all.compactMap(\.log)
+        + [claim.log].compactMap { $0 }.filter { last in !all.contains { $0.log?.path == last.path }
+        }
+    )
+    for (position, wal) in zip(all.indices.filter { all[$0].log != nil }, log.wals) {
+      all[position].log = wal
+    }
     (self.claim, own, sources) = (claim, all[0], all)
-    let run = Run(endingAt: claim.lastIndex, in: claim.log, among: all.compactMap(\.log))
+    let run = log.entries(endingAt: claim.lastIndex, in: claim.log?.path)
     let (start, result, databases) = (claim.start, claim.result, all.compactMap(\.database))
     // The leader replaces such entries before a member of several applies them.
     let replaced = all.filter { _ in !result.isAlone }.compactMap { source -> UInt64? in
@@ -51,7 +59,7 @@ final class Pool {
       || databases.contains {
         $0.index ?? 0 > start.index || $0.lastRevision > start.revision
           || !$0.isWhole && $0.index == start.index
-      } || all.contains { $0.log?.lastIndex ?? 0 > claim.lastIndex || $0.log?.hasEnd == false }
+      } || all.contains { $0.log?.lastIndex ?? 0 > claim.lastIndex || $0.log?.end.isKnown == false }
       // A result that may lack writes is graded with its revision.
       || result.isAlone
         && all.contains { $0.commit > claim.lastIndex || $0.configurations.joined().count > 1 }
@@ -92,7 +100,7 @@ final class Pool {
 
   private static func conflict(
     of source: SourceFacts,
-    _ run: Run,
+    _ run: EntrySequence,
     _ start: Claim.Start,
     _ all: [SourceFacts]
   ) -> Conflict? {

@@ -132,11 +132,6 @@ package final class ClusterHistory {
     try logs().first?.continuing(after: index).survey.lastIndex ?? 0
   }
 
-  /// Returns whether the most up-to-date log ends in a torn write.
-  ///
-  /// - Throws: `FileError` if a log cannot be read.
-  package func endsInTornWrite() throws -> Bool { try logs().first?.survey.isTorn ?? false }
-
   /// Orders some paths by the last entry that their databases have applied, the highest first.
   ///
   /// - Throws: `FileError` if a file cannot be read.

@@ -41,7 +41,7 @@ package struct EntryLog: Sendable {
   /// - Returns: The survey; nil if the log is damaged.
   /// - Throws: `FileError` if the first segment cannot be read.
   func survey(of wal: WALReport) throws(FileError) -> LogSurvey? {
-    guard wal.isWhole, wal.end == .clean, var survey = try opening() else { return nil }
+    guard wal.isWhole, wal.tail == .clean, var survey = try opening() else { return nil }
     survey.entries = wal.entries
     survey.commit = wal.hardState?.commit ?? 0
     survey.snapshots = wal.snapshots.map(\.snapshot)

@@ -30,6 +30,10 @@ struct DiskCheck {
     if report.relevantStart.last?.outcome == .removed {
       errors.removeAll { $0.problem == .startFails }
     }
+    // A full segment is told from a truncated one by etcd's size, and these are smaller.
+    errors.removeAll {
+      $0.problem == .truncated && $0.place.offset ?? 0 >= host.options.segmentByteCount
+    }
     if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
     try ClusterLaw.soundDisks.require(
       errors.isEmpty,

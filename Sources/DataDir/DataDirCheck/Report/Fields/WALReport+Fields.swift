@@ -24,16 +24,32 @@ extension WALReport: JSONRecord {
       keptEntries = found.compactMap(LoggedEntry.init)
       fields.require(keptEntries.count == found.count)
     }
-    let isTorn = if case .torn = end { true } else { false }
-    if fields.derived("isTorn", isTorn) == true { end = .torn(file: "", offset: 0) }
-    if fields.derived("isCorrupt", end.isCorrupt) == true { end = .corrupt(file: "", offset: 0) }
+    let isTorn = if case .torn = tail { true } else { false }
+    if fields.derived("isTorn", isTorn) == true { tail = .torn(file: "", offset: 0) }
+    if fields.derived("isCorrupt", tail.isCorrupt) == true { tail = .corrupt(file: "", offset: 0) }
+    visitEnd(&fields)
     digestedCommitBeforeSnapshot = fields.derived("commitBeforeSnapshot", commitBeforeSnapshot)
-    if let names = fields.derived("brokenFiles", brokenNames) {
+    if let names = fields.derived("brokenFiles", strayNames) {
       // A path is built from each name.
       fields.require(!names.contains { $0.utf8.contains(UInt8(ascii: "/")) })
+      strayNames = names
       foreignNames = names
     }
     visitEntries(&fields)
+    if fields.derived("endsInHole", entries.endsInHole ? true : nil) == true {
+      entries.takeDamage()
+    }
+  }
+
+  /// The digest of a WAL with zeros after its last write has none of these fields.
+  private mutating func visitEnd(_ fields: inout JSONFields) {
+    let isFull = segments.last?.validByteCount ?? 0 >= SegmentEncoder.segmentByteCount
+    if let name = fields.derived("rest", rest == .zeros && !isFull ? nil : rest.rawValue) {
+      rest = WALEnd.Rest(rawValue: name) ?? .short
+    } else if isFull {
+      rest = .full
+    }
+    fields("resumedIndex", &resumedIndex)
   }
 
   private mutating func visitEntries(_ fields: inout JSONFields) {

@@ -8,12 +8,12 @@ internal import ProtoWire
 internal import SchemaFormat
 internal import WALFormat
 
-/// Puts records of a member's own log back that lie elsewhere.
+/// Gives segments of a member's WAL their names back, as after rsync, or in `lost+found`.
 ///
-/// A second copy of the member has the same bytes at the same offsets, so its sound records fill
-/// the damaged places. A segment that has lost its name, as in `lost+found`, belongs where it
-/// continues the checksums: each segment begins with the last checksum of the one before.
-struct LogMending {
+/// A segment belongs where it continues the checksums: each begins with the last one of the segment
+/// before. A file that fits nowhere is still a WAL of the `ClusterLog`.
+
+struct StraySegments {
   /// What can be read of a segment.
   private struct Segment {
     var path: String
@@ -22,11 +22,6 @@ struct LogMending {
     var crc: UInt32?
     var metadata: MemberMetadata?
     var indexes: (first: UInt64, last: UInt64)?
-    /// Bytes of the records whose checksum is right.
-    var ranges: [Range<Int>] = []
-    /// The bytes and the checksum of each of these records.
-    var records: [(bytes: Range<Int>, crc: UInt32)] = []
-
     init(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
       self.path = path
       var reader = try SegmentReader(fileSystem: fileSystem, path: path, seed: nil)
@@ -37,24 +32,9 @@ struct LogMending {
       crc = reader.crc
     }
 
-    /// Returns whether another segment has the same records wherever both can be read.
-    func agrees(with other: Segment) -> Bool {
-      records.allSatisfy { bytes, crc in
-        let position = other.records.partitioningIndex { $0.bytes.upperBound > bytes.lowerBound }
-        guard let theirs = other.records[position...].first, theirs.bytes.overlaps(bytes) else {
-          return true
-        }
-        return theirs == (bytes, crc)
-      }
-    }
-
     private mutating func take(_ record: DecodedRecord, _ data: RawSpan) {
       if record.offset == 0, record.kind == .crc { seed = record.crc }
       guard record.crcState != .reseeded else { return }
-      let start =
-        ranges.last?.upperBound == record.offset ? ranges.removeLast().lowerBound : record.offset
-      ranges.append(start..<record.end)
-      records.append((record.offset..<record.end, record.crc))
       do throws(ProtoError) {
         if record.kind == .metadata { metadata = try MemberMetadata(decoding: data) }
         guard record.kind == .entry else { return }
@@ -66,22 +46,25 @@ struct LogMending {
     }
   }
 
-  /// The changes that mend the log.
+  /// The new names.
   private(set) var changes = FileChanges()
-  /// The paths that they take records from.
+  /// The files that get them.
   private(set) var paths: [String] = []
   private let fileSystem: any FileSystem
 
-  /// Looks for records of the member's log in other sources.
+  /// Looks for the place of single segments, and of the other files in the folder of the WAL.
   ///
   /// - Parameters:
   ///   - related: The member, and the sources with a database or a log.
-  ///   - loose: Paths of single segments.
+  ///   - named: Paths of single segments.
   ///   - fileSystem: File system of all.
   /// - Throws: `FileError` if a file cannot be read.
-  init(_ related: RelatedSources, loose: [String], on fileSystem: any FileSystem) throws {
+  init(_ related: RelatedSources, named: [String], on fileSystem: any FileSystem) throws {
     self.fileSystem = fileSystem
     guard let parts = related.own.report?.parts, let folder = parts.layout.wal?.path else { return }
+    // etcd has cut the segment of a `.broken` file, and may have gone on from there.
+    let strays = (parts.wal?.strayNames ?? []).filter { LogFileKind($0) != .broken }
+    let loose = named + strays.map { folder + "/" + $0 }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       // Skip segments of other named members: using one would give two members the same id.
       let taken = related.relatives.compactMap { $0.source.report?.parts?.wal?.metadata?.nodeID }
@@ -91,67 +74,12 @@ struct LogMending {
       try begin(folder, with: loose, of: owners)
       return
     }
-    for relative in related.relatives where relative.use == .everything {
-      guard let copy = relative.source.report?.parts, let theirs = copy.layout.wal?.path,
-        copy.wal?.metadata != nil, copy.wal?.metadata == wal.metadata
-      else { continue }
-      let before = changes
-      let first = wal.segments.first?.sequence ?? 0
-      for segment in copy.wal?.segments ?? [] where segment.sequence >= first {
-        let own = wal.segments.first { $0.sequence == segment.sequence }
-        guard own.map({ $0.name == segment.name }) ?? true else { break }
-        guard own.map({ $0.damageCount > 0 || $0.validByteCount < segment.validByteCount }) ?? true
-        else { continue }
-        try fill(
-          folder + "/" + segment.name,
-          isThere: own != nil,
-          from: theirs + "/" + segment.name
-        )
-      }
-      guard changes != before else { continue }
-      if try isCopy(theirs, of: folder) {
-        paths.append(relative.source.path)
-      } else {
-        changes = before
-      }
-    }
     if !loose.isEmpty {
       let known = try WALDirectory(fileSystem: fileSystem, path: folder).segments.map {
         ($0.name.sequence, try Segment($0.path, on: fileSystem))
       }
       let open = try loose.map { try Segment($0, on: fileSystem) }
       place(open.filter { $0.metadata == wal.metadata }, in: folder, beside: known)
-    }
-  }
-
-  /// Whether two logs are the same bytes; a repair writes the same entries at other offsets.
-  private func isCopy(_ copy: String, of folder: String) throws -> Bool {
-    let own = try WALDirectory(fileSystem: fileSystem, path: folder).segments
-    let theirs = try WALDirectory(fileSystem: fileSystem, path: copy).segments
-    if let last = own.last, let first = theirs.first, first.name.sequence > last.name.sequence {
-      return try Segment(last.path, on: fileSystem).crc == Segment(first.path, on: fileSystem).seed
-    }
-    for segment in own {
-      guard let other = theirs.first(where: { $0.name == segment.name }) else { continue }
-      let both = try [segment, other].map { try Segment($0.path, on: fileSystem) }
-      if !both[0].agrees(with: both[1]) { return false }
-    }
-    return true
-  }
-
-  /// Takes the records of a copy that lie where a segment has none.
-  private mutating func fill(_ path: String, isThere: Bool, from copy: String) throws(FileError) {
-    guard changes.substitutes[path] == nil, changes.overlays[path] == nil else { return }
-    guard isThere else {
-      changes.substitutes[path] = copy
-      return
-    }
-    let own = try Segment(path, on: fileSystem).ranges
-    let missing = try Segment(copy, on: fileSystem).ranges.filter { range in
-      !own.contains { $0.lowerBound <= range.lowerBound && range.upperBound <= $0.upperBound }
-    }
-    if !missing.isEmpty {
-      changes.overlays[path] = FileChanges.Overlay(path: copy, ranges: missing)
     }
   }
 
@@ -174,9 +102,14 @@ struct LogMending {
       sequence: first.seed == 0 ? 0 : 1,
       firstIndex: first.seed == 0 ? 0 : index
     )
-    changes.substitutes[folder + "/" + name.fileName] = first.path
-    paths.append(first.path)
+    move(first, to: name, in: folder)
     place(open, in: folder, beside: [(name.sequence, first)])
+  }
+
+  private mutating func move(_ segment: Segment, to name: SegmentName, in folder: String) {
+    changes.substitutes[folder + "/" + name.fileName] = segment.path
+    if segment.path.hasPrefix(folder + "/") { changes.hidden.insert(segment.path) }
+    paths.append(segment.path)
   }
 
   /// Gives each segment the name at which it continues the checksums, or is continued.
@@ -202,8 +135,7 @@ struct LogMending {
       let name = name(of: open[position])
     {
       let segment = open.remove(at: position)
-      changes.substitutes[folder + "/" + name.fileName] = segment.path
-      paths.append(segment.path)
+      move(segment, to: name, in: folder)
       known.append((name.sequence, segment))
     }
   }
