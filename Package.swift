@@ -426,6 +426,13 @@ let package = Package(
     tests("CoreProperty", cores + ["CoreLaws", "PropertyTesting", "Simulation"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
     tests("StateProperty", ["PropertyTesting", "StateLaws"]),
+    tests(
+      "WALSweep",
+      member + directory + [
+        "AssayKit", "DataDirComparison", "DataDirRepair", "EtcdMember", "MemberDriver",
+        "RepairLaws", "Replay", "SystemIO",
+      ]
+    ),
     tests("VerifyRepair", ["assay", "ToolDriver"]),
     tests(
       "CLI",
