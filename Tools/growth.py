@@ -1,8 +1,10 @@
 """Directories of several shapes at one and ten times their size, for Tools/bench growth."""
 
+import glob
 import http.client
 import json
 import os
+import random
 import shutil
 import sys
 from collections.abc import Callable
@@ -93,6 +95,29 @@ def objects(client: Client, scale: int) -> None:
             client.call("kv/compaction", revision=revision, physical=True)
 
 
+def control_plane(client: Client, scale: int) -> None:
+    """120,000 objects of 0.5 to 6 kB, then one compare-and-put for each entry, and compactions."""
+    chance = random.Random(1)
+    keys = [encoded(f"/registry/pods/n{n // 100}/p{n}") for n in range(120_000 * scale)]
+    revisions: dict[str, int] = {}
+
+    def write(names: list[str], compare: list[dict[str, object]]) -> int:
+        values = [encoded(chance.randbytes(chance.randrange(250, 3_000)).hex()) for _ in names]
+        puts = [{"request_put": {"key": key, "value": value}} for key, value in zip(names, values, strict=True)]
+        revision = int(client.call("kv/txn", compare=compare, success=puts)["header"]["revision"])
+        revisions.update(dict.fromkeys(names, revision))
+        return revision
+
+    for start in range(0, len(keys), 100):
+        before = write(keys[start : start + 100], [])
+    for turn in range(1, 90_000 * scale):
+        key = chance.choice(keys)
+        revision = write([key], [{"key": key, "target": "MOD", "mod_revision": revisions[key]}])
+        if turn % 20_000 == 0:
+            client.call("kv/compaction", revision=before, physical=True)
+            before = revision
+
+
 SHAPES = [tiny_keys, versions, leases, compactions, permissions, segments, kubernetes]
 
 
@@ -106,13 +131,16 @@ def directory(shape: Callable[[Client, int], None], scale: int) -> str:
         shutil.rmtree(data + ".new", ignore_errors=True)
         flags = ["--unsafe-no-fsync", "--max-wals=0", f"--quota-backend-bytes={16 << 30}"]
         # A log may be purged only up to a snapshot.
-        flags += ["--snapshot-count=5000"] if shape is objects else []
+        flags += ["--snapshot-count=5000"] if shape in (objects, control_plane) else []
         server = Server("3.5.1", data + ".new", 24600, options=flags)
         server.start()
         shape(Client(server.client), scale)
         assert server.process is not None
         server.process.terminate()
         server.process.wait()
+        # etcd keeps five segments, but purges only every 30 seconds.
+        for segment in sorted(glob.glob(data + ".new/member/wal/*.wal"))[:-5] if shape is control_plane else []:
+            os.remove(segment)
         os.rename(data + ".new", data)
     return data
 
