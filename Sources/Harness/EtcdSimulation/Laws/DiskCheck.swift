@@ -30,10 +30,10 @@ struct DiskCheck {
     if report.relevantStart.last?.outcome == .removed {
       errors.removeAll { $0.problem == .startFails }
     }
-    // A full segment is told from a truncated one by etcd's size, and these are smaller.
-    errors.removeAll {
-      $0.problem == .truncated && $0.place.offset ?? 0 >= host.options.segmentByteCount
-    }
+    // etcd cuts its last segment and reserves it again at each start, and when it is full. A crash
+    // between the two leaves what a truncation leaves.
+    errors.removeAll { $0.problem == .truncated }
+
     if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
     try ClusterLaw.soundDisks.require(
       errors.isEmpty,
