@@ -27,6 +27,8 @@ package struct HashedLog: Sendable {
   var beforeDamage: [(indexes: Range<UInt64>, term: UInt64)] = []
   /// The highest term in any hard state record; 0 if this log was loaded from a digest.
   var lastTerm: UInt64 = 0
+  /// The writes of the entries that etcd has skipped after a start on a truncated WAL.
+  package internal(set) var skippedWrites: [HashedWrite] = []
   /// The damage at the end of the WAL; nil in a digest.
   var lastHoles: LastHoles?
   /// The writes after damage whose checksum could not be tested.
@@ -88,7 +90,7 @@ package struct HashedLog: Sendable {
   {
     var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
     var (all, firstWrites, allWrites) = ([HashedEntry](), [Int](), [HashedWrite]())
-    let unusable = Set(checked?.unusableIndexes ?? [])
+    let (unusable, skipped) = (Set(checked?.unusableIndexes ?? []), checked?.skippedIndexes)
     var holes = HoleTracker()
     func passHole() {
       valid.takeDamage()
@@ -108,7 +110,7 @@ package struct HashedLog: Sendable {
         case .entry:
           let entry = try EntryView(decoding: bytes)
           let data = bytes.extracting(entry.data ?? 0..<0)
-          if checked?.skippedIndexes?.contains(entry.index) == true { return valid.takeDamage() }
+          if skipped?.contains(entry.index) == true { return skip(entry, data, record, &valid) }
           guard entry.isProven(by: record), !unusable.contains(entry.index) else {
             keepUntested(entry, data, record, behind: holes)
             return leaveOut(entryCount: entry.isHardState(in: record) ? 0 : 1)
@@ -195,6 +197,18 @@ package struct HashedLog: Sendable {
         checksums: (hole.checksum, record.crc)
       )
     )
+  }
+
+  private mutating func skip(
+    _ entry: EntryView,
+    _ data: RawSpan,
+    _ record: DecodedRecord,
+    _ valid: inout ValidEntries
+  ) {
+    var writes: [HashedWrite] = []
+    _ = take(entry, data, record, into: &writes)
+    skippedWrites += writes
+    valid.takeDamage()
   }
 
   private mutating func noteDamage(after last: HashedEntry, commit: UInt64) {

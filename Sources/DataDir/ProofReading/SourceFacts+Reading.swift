@@ -23,6 +23,7 @@ extension SourceFacts {
     database = try source.readingLog { try DatabaseFacts(source) }
     log = try LogFacts(source)
     resumption = parts.wal.flatMap(Resumption.init)
+    skippedWrites = try source.log().skippedWrites
     snapshotIndex = Self.snapshotIndex(of: report)
     configurations = parts.configurations
     usesV2 = try source.usesV2()

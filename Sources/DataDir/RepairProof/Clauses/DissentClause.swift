@@ -126,7 +126,9 @@ struct DissentClause {
   /// Without a copy that shows the cut, a database of another history has the same signs as one on
   /// which etcd has skipped entries.
   private func skippedEntries() -> [Objection] {
-    pool.own.resumption?.unprovenIndexes.map { [Objection(.mayBeLost, .skippedEntries($0))] } ?? []
+    guard let indexes = pool.own.resumption?.unprovenIndexes else { return [] }
+    let keys = pool.served.lacking(pool.own.skippedWrites)
+    return [Objection(.mayBeLost, .skippedEntries(indexes), keys: keys)]
   }
 
   /// A root page of the member shows an applied entry that has a later term in the run.

@@ -26,6 +26,8 @@ package struct SourceFacts: Sendable {
   package var log: LogFacts?
   /// Where etcd has gone on from a truncated WAL; nil if it has not.
   package var resumption: Resumption?
+  /// The writes of the entries that etcd seems to have skipped then.
+  package var skippedWrites: [HashedWrite] = []
   /// The highest index that a snapshot file, a digest or `verify` shows as committed.
   package var snapshotIndex: UInt64 = 0
   /// The members after its last committed entry, and after each later change.
