@@ -61,7 +61,7 @@ struct OutageFolder {
     }
   }
 
-  /// Ends the WAL before the record that has a text; with `asZeros`, nothing in it shows that.
+  /// Truncates the WAL before the record that contains `text`; `asZeros` zeroes the rest instead.
   func cutLog(of name: String, before text: String, asZeros: Bool = false) throws {
     try damageLog(of: name) { bytes in
       let end = try Self.offset(of: text, in: bytes)

@@ -15,7 +15,7 @@ struct TruncatedLogTests {
     /// The number of puts that the database has; the WAL keeps four.
     let appliedCount: Int
     let valueByteCount: Int
-    /// Whether etcd has run on it before anybody looked.
+    /// Whether etcd was started on the truncated WAL before `verify` ran.
     let isStarted: Bool
 
     static let all = Release.allCases.flatMap { release in

@@ -14,7 +14,7 @@ struct `a truncated WAL` {
     let segment: Int
     let byteCount: Int
     let database: Database
-    /// Whether a server has run on it before anybody looked.
+    /// Whether a server was started on the truncated WAL before `verify` ran.
     let isStarted: Bool
   }
 
@@ -64,7 +64,7 @@ struct `a truncated WAL` {
       let person = try Operator(files, memberCount: 3)
       try require(person.grade == .whole && person.plan.options.count == 1, person.text)
       let members = try person.follow()
-      // A member that has lost its id is replaced.
+      // If the cut removed the metadata record, the plan replaces m1, so it does not run.
       for place in (0..<3).filter({ $0 > 0 || members.group.members[0] != nil }) {
         try require(try members.served(by: place).keys == life.ledger, person.text)
       }

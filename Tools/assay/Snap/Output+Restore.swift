@@ -55,7 +55,7 @@ extension Output {
     }
   }
 
-  /// Says why nothing is made from a database.
+  /// Prints why the database was refused as a source.
   func describe(_ refusal: DatabaseRefusal) throws -> ExitStatus {
     switch refusal {
     case .noDatabase(let path):

@@ -22,12 +22,12 @@ package struct ClusterLog: Sendable {
   /// The WALs, each with what the others prove of its entries, its end and its vote.
   package private(set) var wals: [LogFacts]
 
-  /// Sets some WALs side by side; those of another history take no part in an answer.
+  /// Merges the WALs into one log; WALs of another history are ignored.
   ///
   /// - Throws: `FileError` if an entry cannot be read again.
   package init(_ wals: [LogFacts]) throws {
     self.wals = wals
-    // The test of one entry may need an earlier one that only a test has given.
+    // Verify in index order: the CRC of one entry may depend on an earlier unverified one.
     let untested = wals.indices.flatMap { position in wals[position].untested.map { ($0, position) }
     }
     for (next, position) in untested.ordered(by: { $0.0.entry.index < $1.0.entry.index }) {
@@ -36,7 +36,7 @@ package struct ClusterLog: Sendable {
     for position in wals.indices { measureLastHoles(at: position) }
   }
 
-  /// Returns the WAL at a path.
+  /// Returns the WAL with this path; nil if there is none.
   package func wal(at path: String?) -> LogFacts? { wals.first { $0.path == path } }
 
   // MARK: Entries
@@ -70,8 +70,8 @@ package struct ClusterLog: Sendable {
 
   /// Returns the most up-to-date sequence that continues an index; nil if none does.
   ///
-  /// It ends with the log, or before the first hole that no WAL fills. Among equals, the first WAL
-  /// is taken.
+  /// It stops at the end of the log, or at the first hole that no WAL fills. On a tie, the
+  /// first WAL is taken.
   ///
   /// > Source: Raft, section 5.4.1.
   package func entries(after start: UInt64, endingIn paths: [String]) -> EntrySequence? {
@@ -207,7 +207,7 @@ extension LogFacts {
     entry(at: other.index)?.isSame(as: other) == true
   }
 
-  /// Whether its entry before a piece of the same history is the one that the piece continues.
+  /// Whether this WAL has the entry that directly precedes a piece of the same history.
   fileprivate func precedes(_ piece: EntrySequence.Piece) -> Bool {
     let index = piece.indexes.lowerBound
     guard let own = entry(at: index - 1), let next = piece.log.entry(at: index) else {

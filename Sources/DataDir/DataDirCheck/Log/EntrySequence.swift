@@ -85,7 +85,7 @@ package struct EntrySequence: Sendable {
 
 /// Something that lies at an index of a log.
 package protocol Logged {
-  /// That index.
+  /// The raft index.
   var index: UInt64 { get }
 }
 

@@ -14,7 +14,7 @@ package struct KnownEnds {
     /// - Parameters:
     ///   - id: Its id; nil if that is not known.
     ///   - lastIndex: The last entry of its WAL.
-    ///   - isTakenAsCurrent: Whether its files are the last ones to be taken for an old copy.
+    ///   - isTakenAsCurrent: Whether to suspect the other members first of being stale copies.
     package init(id: UInt64?, lastIndex: UInt64, isTakenAsCurrent: Bool = false) {
       self.id = id
       self.lastIndex = lastIndex

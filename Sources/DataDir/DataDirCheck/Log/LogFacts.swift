@@ -76,18 +76,18 @@ package struct LastHoles: Sendable {
   /// The holes after the last hard state, each with the index of the entry before it.
   package var afterState: [(hole: LogHole, index: UInt64)] = []
 
-  /// Describes an end without damage.
+  /// Creates a value with no holes.
   package init() {}
 }
 
-/// A write directly after a hole in which the checksum chain was lost.
+/// An entry directly after a hole that broke the CRC chain, so its CRC is not verified yet.
 package struct UntestedEntry: Sendable {
   let entry: HashedEntry
   let writes: [HashedWrite]
   let holeByteCount: Int
   let checksums: (beforeHole: UInt32, own: UInt32)
 
-  /// Describes it, with the hole, and with the checksums that are stored before that and in it.
+  /// Creates it from the size of the hole, the last CRC before the hole, and its own stored CRC.
   package init(
     _ entry: HashedEntry,
     _ writes: [HashedWrite],

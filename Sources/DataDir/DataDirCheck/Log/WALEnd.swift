@@ -22,13 +22,13 @@ package enum WALEnd: Equatable, Sendable {
 
   /// What the last segment has after its last write.
   package enum Rest: String, CaseIterable, Sendable {
-    /// Zeros of the reserve, unless the last write has just used it up.
+    /// Preallocated zeros; also used if the last write has just filled the segment.
     case zeros
-    /// Nothing, and a `.broken` copy shows that etcd's own repair has shortened the file.
+    /// No zeros, but a `.broken` copy shows that etcd's own repair truncated the file.
     case shortened
-    /// Nothing, although the file is shorter than the reserve.
+    /// No zeros, and the file is shorter than the preallocated size: it was truncated.
     case short
-    /// Nothing, because it is full; etcd begins the next segment before it answers a client.
+    /// No zeros, because the segment is full: the next segment should exist.
     case full
   }
 
@@ -38,7 +38,7 @@ package enum WALEnd: Equatable, Sendable {
     case complete
     /// A power cut can explain what it lacks.
     case unfinished
-    /// It cannot.
+    /// It is corrupt: a power cut cannot explain the damage.
     case damaged
   }
 

@@ -114,7 +114,7 @@ struct SegmentScanner {
     if end == .endOfFile, byteCount >= reserve, staysInSegment { return .zeros }
     guard scan.summary.validByteCount < reserve, end != .endOfFile else { return stop }
     guard end == .damaged, let place, let lastDamage else { return .zeros }
-    // A write across the end of the reserve may be torn before the file has grown enough.
+    // A write past the preallocated size extends the file, so a torn one can end at EOF.
     if lastDamage.endsWithFile { return byteCount >= reserve ? .zeros : .short }
     return byteCount - place.end >= FrameHeader.byteCount ? .zeros : stop
   }

@@ -55,7 +55,7 @@ struct StrayFiles {
     }
   }
 
-  /// Whether a file begins as a segment of a member does; of any member, if none is known.
+  /// Whether a file starts with the segment header of `member`; nil matches any member.
   private func hasRecords(_ name: String, of member: MemberMetadata?) -> Bool {
     var found: MemberMetadata?
     do throws(FileError) {

@@ -101,7 +101,7 @@ package struct ClientV2Request: Equatable, Sendable {
   }
 }
 
-/// What a server finds after the last valid record; ``WALEnd`` tells what may be missing there.
+/// What etcd reads after the last valid record; see ``WALEnd`` for what may be lost.
 package enum WALTail: Equatable, Sendable {
   /// At the end of a record, or in preallocated zeros.
   case clean
