@@ -47,10 +47,11 @@ package final class MemberGroup {
   /// The data directory on each disk.
   private let directory: String
 
-  /// Founds a cluster, and waits until it has a leader.
+  /// Founds a cluster, and waits until it has a leader; without `starts`, no member runs yet.
   package init(
     _ count: Int,
     in directory: String = "",
+    starts: Bool = true,
     _ change: (inout MemberOptions) -> Void = { _ in }
   ) throws {
     self.directory = directory
@@ -62,14 +63,15 @@ package final class MemberGroup {
           $0.name = "m\(number)"
           $0.electionSeed = UInt64(number)
           change(&$0)
-        }
+        },
+        starts: starts
       )
     }
     pass(10_000)
   }
 
   /// Starts a further member on an empty disk.
-  package func add(_ options: MemberOptions) throws {
+  package func add(_ options: MemberOptions, starts: Bool = true) throws {
     self.options.append(options)
     let disk = InMemoryFileSystem()
     if !directory.isEmpty {
@@ -78,7 +80,7 @@ package final class MemberGroup {
     }
     disks.append(disk)
     members.append(nil)
-    try start(members.count - 1)
+    if starts { try start(members.count - 1) }
   }
 
   /// Starts a member that is stopped, perhaps with other settings.

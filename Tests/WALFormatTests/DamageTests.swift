@@ -52,6 +52,21 @@ struct DamageTests {
     #expect(records(read).filter { $0.crcState == .reseeded } == [])
   }
 
+  @Test(arguments: [(UInt64(128), 0), (0x8700_0000_0000_0079, 1), (96, 1)])
+  func `a lone header in the zeros hides an entry, unless one flipped bit explains it`(
+    word: UInt64,
+    entryCount: Int
+  ) throws {
+    let encoder = SegmentEncoder(firstOf: SampleLog.metadata)
+    var bytes = encoder.preallocated(to: 4096)
+    let end = encoder.bytes.count
+    bytes.replaceSubrange(end..<end + 8, with: (0..<8).map { UInt8(word >> (8 * $0) & 0xff) })
+    let read = steps(of: bytes)
+    let skipped = read.compactMap { if case .skipped(let range) = $0 { range } else { nil } }
+    let damage = try #require(damages(read).first)
+    #expect(damage.hiddenEntryCount(upTo: try #require(skipped.first).upperBound) == entryCount)
+  }
+
   @Test func `a sector that reads as zero makes a torn write`() {
     var encoder = SegmentEncoder(firstOf: SampleLog.metadata)
     encoder.append(.entry, data: [UInt8](repeating: 0x5a, count: 2000))

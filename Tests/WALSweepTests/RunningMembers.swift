@@ -13,18 +13,17 @@ final class RunningMembers {
   private(set) var ledger: [String] = []
 
   /// Founds a cluster.
-  init(_ count: Int, segmentByteCount: Int = 1 << 20) throws {
-    group = try MemberGroup(count) { $0.segmentByteCount = segmentByteCount }
+  init(_ count: Int, segmentByteCount: Int = 1 << 20, starts: Bool = true) throws {
+    group = try MemberGroup(count, starts: starts) { $0.segmentByteCount = segmentByteCount }
   }
 
   /// Starts members on some files, wave by wave; one without files stays down.
   convenience init(_ count: Int, on files: Files, waves: [[String]]) throws {
-    try self.init(count)
-    for place in 0..<count { try group.stop(place) }
+    try self.init(count, starts: false)
     for wave in waves {
       for name in wave {
         let place = (Int(name.dropFirst()) ?? 0) - 1
-        try group.disks[place].rename("member", to: "unused")
+
         for (path, bytes) in files where path.hasPrefix(name + "/member/") {
           // Our member refuses a database whose unused end is cut off.
           let zeros = [UInt8](repeating: 0, count: path.hasSuffix("/db") ? 1 << 16 : 0)

@@ -28,7 +28,7 @@ extension LogFacts {
         && last.mayGoOn(at: finding.place.offset ?? 0, wal.tail)
     }
     end = isUnreadable ? .cut : report.logEnd ?? .cut
-    isTruncated = report.logEnd == .cut || report.logEnd == .cutEarlier
+    isTruncated = report.logEnd?.isTruncated == true
     lastState = wal.hardState
     lastHoles = log.lastHoles
     untested = log.untested

@@ -78,6 +78,8 @@ package struct Damage: Equatable, Sendable {
   package var isTorn: Bool
   /// Whether the frame begins as that of a record which is no entry.
   package var isOfOtherKind = false
+  /// Whether only one bit of its header is set, as if that had flipped in the preallocated zeros.
+  package var hasOneBit = false
   /// Where the frame ends by its header, and by the length of its data; one fault spares one.
   package var claimedEnds: [Int] = []
 
@@ -97,9 +99,8 @@ package struct Damage: Equatable, Sendable {
       return 1
     }
     guard frameCountMax == 0 else { return nil }
-    // A length that no single flipped bit explains was that of a record which has become zeros.
-    return claimedEnds.contains { ($0 - offset - FrameHeader.byteCount).nonzeroBitCount > 1 }
-      ? 1 : 0
+    // Only the header is left. Unless a flipped bit explains it, its record has become zeros.
+    return hasOneBit ? 0 : 1
   }
 
   /// Whether servers report an unexpected end in the last segment, which `wal.Repair` truncates.

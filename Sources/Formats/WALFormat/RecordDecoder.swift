@@ -115,6 +115,8 @@ extension RecordDecoder {
       damage.claimedEnds = RecordPrefix.lengths(ofDamagedFrame: bytes, in: window).map {
         offset + $0
       }
+      let header = bytes.prefix(FrameHeader.byteCount)
+      damage.hasOneBit = header.reduce(0) { $0 + window.byte(at: $1).nonzeroBitCount } == 1
       damagedCRC = RecordPrefix.checksum(ofDamagedFrame: bytes, in: window)
       let kind = RecordPrefix.kind(ofDamagedFrame: bytes, in: window)
       if kind ?? .entry != .entry { damage.isOfOtherKind = true }

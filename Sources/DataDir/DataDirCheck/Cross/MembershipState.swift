@@ -114,6 +114,8 @@ package struct MembershipState: Equatable, Sendable {
   /// as a voter in the same second therefore has the same id. So an id that the log adds as a voter
   /// counts only if a row, a ConfState or a promotion shows it as a learner.
   private static func admitted(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
+    let addsLearner = changes(in: wal?.keptEntries ?? []).contains { $0.type == .addLearnerNode }
+    guard addsLearner else { return [] }
     let rows = [EtcdBucket.members, .membersRemoved].flatMap { backend?.pairs($0) ?? [] }
     var ids = ids(of: rows)
     var learners = Set((backend?.memberRows ?? []).filter(\.isLearner).map(\.id))

@@ -27,12 +27,9 @@ package struct ClusterLog: Sendable {
   /// - Throws: `FileError` if an entry cannot be read again.
   package init(_ wals: [LogFacts]) throws {
     self.wals = wals
-    // Verify in index order: the CRC of one entry may depend on an earlier unverified one.
-    let untested = wals.indices.flatMap { position in wals[position].untested.map { ($0, position) }
-    }
-    for (next, position) in untested.ordered(by: { $0.0.entry.index < $1.0.entry.index }) {
-      try test(next, at: position)
-    }
+    // The checksum of one entry may depend on another that is not verified yet.
+    while try verifyUntestedEntries() {}
+
     for position in wals.indices { measureLastHoles(at: position) }
   }
 
@@ -128,24 +125,34 @@ package struct ClusterLog: Sendable {
 
   // MARK: Holes
 
-  /// Takes an untested entry, if copies of the entries before it lead to its checksum.
-  private mutating func test(_ untested: UntestedEntry, at position: Int) throws {
-    let (wal, entry) = (wals[position], untested.entry)
-    guard wal.entry(at: entry.index) == nil, !wals.contains(where: { $0.has(entry) }) else {
-      return
+  /// Takes each untested entry whose checksum follows from copies of the entries before it.
+  ///
+  /// - Returns: Whether there was one.
+  /// - Complexity: reads each WAL at most once
+  private mutating func verifyUntestedEntries() throws -> Bool {
+    func isKnown(_ entry: HashedEntry, to wal: LogFacts) -> Bool {
+      wal.entry(at: entry.index) != nil || wals.contains { $0.has(entry) }
     }
-    let history = history(of: wal).compactMap(self.wal)
-    let before = (1..<max(entry.index, 1)).reversed()
-    guard let copies = Self.copies(filling: untested.holeByteCount, at: before, in: history)
-    else { return }
-    let all = try (copies.reversed() + [(entry, wal)]).compactMap { try $1.read($0) }
-    let isProven = WireGeneration.allCases.contains { generation in
-      untested.checksums.own
-        == all.reduce(untested.checksums.beforeHole) { checksum, next in
-          CRC32C.update(checksum, next.encoded(as: generation).rawSpan)
+    var chains: [(position: Int, untested: UntestedEntry, copies: [(HashedEntry, LogFacts)])] = []
+    for (position, wal) in wals.enumerated() where !wal.untested.isEmpty {
+      let history = history(of: wal).compactMap(self.wal)
+      for next in wal.untested where !isKnown(next.entry, to: wal) {
+        let before = (1..<max(next.entry.index, 1)).reversed()
+        guard let copies = Self.copies(filling: next.holeByteCount, at: before, in: history) else {
+          continue
         }
+        chains.append((position, next, copies.reversed() + [(next.entry, wal)]))
+      }
     }
-    if isProven { wals[position].insert(entry, untested.writes) }
+    let wanted = Dictionary(grouping: chains.flatMap(\.copies), by: \.1.path)
+    let entries = try wanted.mapValues { try $0[0].1.read($0.map(\.0)) }
+    var hasNew = false
+    for (position, untested, copies) in chains where !isKnown(untested.entry, to: wals[position]) {
+      guard untested.follows(copies.compactMap { entries[$1.path]?[$0.index] }) else { continue }
+      wals[position].insert(untested.entry, untested.writes)
+      hasNew = true
+    }
+    return hasNew
   }
 
   /// Finds out what the holes at the end of a WAL were, which may show its end and its vote.
@@ -228,13 +235,19 @@ extension LogFacts {
     }
   }
 
-  /// Reads an entry again; nil if it is no longer there.
-  fileprivate func read(_ wanted: HashedEntry) throws -> Entry? {
-    var found: Entry?
-    try reader?(wanted.index) { entry, data in
-      guard entry.index == wanted.index, HashedEntry(entry, data).isSame(as: wanted) else { return }
+  /// Reads some entries again, and returns those that are still there, by index.
+  fileprivate func read(_ list: [HashedEntry]) throws -> [UInt64: Entry] {
+    let wanted = Dictionary(list.map { ($0.index, $0) }) { first, _ in first }
+    var found: [UInt64: Entry] = [:]
+    try reader?(wanted.keys.min() ?? 0) { entry, data in
+      guard wanted[entry.index]?.isSame(as: HashedEntry(entry, data)) == true else { return }
       let bytes = entry.data == nil ? nil : data.array()
-      found = Entry(type: entry.type, term: entry.term, index: entry.index, data: bytes)
+      found[entry.index] = Entry(
+        type: entry.type,
+        term: entry.term,
+        index: entry.index,
+        data: bytes
+      )
     }
     return found
   }
@@ -250,5 +263,17 @@ extension LogFacts {
     }
     entries.insert(entry, at: entries.partitioningIndex { $0.index > index })
     writes.insert(contentsOf: asked, at: writes.partitioningIndex { $0.index > index })
+  }
+}
+
+extension UntestedEntry {
+  /// Whether its checksum is that of some entries after the start of the hole; it is their last.
+  fileprivate func follows(_ entries: [Entry]) -> Bool {
+    WireGeneration.allCases.contains { generation in
+      checksums.own
+        == entries.reduce(checksums.beforeHole) { checksum, next in
+          CRC32C.update(checksum, next.encoded(as: generation).rawSpan)
+        }
+    }
   }
 }

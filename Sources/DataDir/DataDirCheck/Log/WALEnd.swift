@@ -77,6 +77,9 @@ package enum WALEnd: Equatable, Sendable {
 
   /// Whether the WAL has every entry that its member has acknowledged, up to any earlier holes.
   package var isKnown: Bool { self == .shown || self == .torn }
+
+  /// Whether the file was truncated, now or before etcd went on.
+  package var isTruncated: Bool { self == .cut || self == .cutEarlier }
 }
 
 extension WALReport {

@@ -59,7 +59,7 @@ package enum Truncation {
   /// The skipped entries say nothing against the database. A difference before them still does.
   package static func explainDifferences(in report: inout TargetReport) {
     guard let parts = report.parts, let wal = parts.wal, !parts.needsOthers,
-      report.logEnd == .cut || report.logEnd == .cutEarlier,
+      report.logEnd?.isTruncated == true,
       let backend = parts.backend, backend.isWhole, let applied = backend.consistentIndex
     else { return }
     let differences = report.findings.filter(\.comparesRowsWithLog)
@@ -87,12 +87,11 @@ package enum Truncation {
 }
 
 extension WALReport {
-  /// Returns the last entry before the last restart up to an index; nil if the WAL shows none.
+  /// Returns the last entry before the last start up to an index; nil if the WAL shows none.
   ///
-  /// The only voter begins a term at each start. Term 1 has the founders, and term 2 the first run.
+  /// The only voter begins a term at each start.
   fileprivate func startIndex(before index: UInt64) -> UInt64? {
-    let own = termRuns.dropFirst().last { $0.firstIndex <= index && $0.term > 2 }
-    return own.map { $0.firstIndex - 1 }
+    termRuns.dropFirst().last { $0.firstIndex <= index }.map { $0.firstIndex - 1 }
   }
 }
 

@@ -81,7 +81,7 @@ struct PlanSearch {
 
   /// Whether a plan keeps a sound database beside a truncated WAL, which says nothing against it.
   private func isOnlyPlan(_ plan: RepairPlan) -> Bool {
-    [.cut, .cutEarlier].contains(report.logEnd) && input.isOwnDatabaseUsable && plan.keepsOwnRows
+    report.logEnd?.isTruncated == true && input.isOwnDatabaseUsable && plan.keepsOwnRows
       && plan.losses.allSatisfy(\.isOfEntries)
   }
 

@@ -85,6 +85,9 @@ package struct RepairPlanner<Runner: WorkRunner> {
     others: [TargetReport],
     goal: RepairGoal
   ) throws -> RepairPlan {
+    var report = report
+    // With `--keep`, the operator says that these are two histories, and not one with a cut.
+    if goal.keptHistory != nil { report.parts?.wal?.skippedIndexes = nil }
     let kinds: [TargetKind] = [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind),
       var own = try SourceReader(report, on: fileSystem, runner: runner, progress: progress)

@@ -30,9 +30,7 @@ struct DiskCheck {
     if report.relevantStart.last?.outcome == .removed {
       errors.removeAll { $0.problem == .startFails }
     }
-    // etcd cuts its last segment and reserves it again at each start, and when it is full. A crash
-    // between the two leaves what a truncation leaves.
-    errors.removeAll { $0.problem == .truncated }
+    if try hasLostReserve(disk) { errors.removeAll { $0.problem == .truncated } }
 
     if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
     try ClusterLaw.soundDisks.require(
@@ -80,6 +78,18 @@ struct DiskCheck {
       evidence:
         "the disk of \(host.name) \(damage); verify is silent, but the member \(consequence)"
     )
+  }
+
+  /// Whether a crash has left the last segment without the zeros that were reserved for it.
+  ///
+  /// etcd cuts that file and reserves it again at each start, and its last write goes beyond the
+  /// reserve. A crash at these moments leaves the very bytes that a truncation leaves.
+  private func hasLostReserve(_ disk: InMemoryFileSystem) throws -> Bool {
+    guard let last = try WALDirectory(fileSystem: disk, path: "/member/wal").segments.last else {
+      return false
+    }
+    let end = try disk.open(last.path).bytes(at: last.byteCount - 16, byteCount: 16)
+    return last.byteCount != host.options.segmentByteCount || end.contains { $0 != 0 }
   }
 
   private func report(on disk: InMemoryFileSystem, replays: Bool = true) throws -> TargetReport {
