@@ -32,6 +32,35 @@ struct KnowingTests {
     #expect(troubles(line) == [] && troubles(Self.ready, Self.signal, line) == [])
   }
 
+  @Test(arguments: [
+    #"level=fatal msg="cannot restore: revision verification failed for increment 7""#,
+    #"level=fatal msg="Verification failed""#,
+    "Error: the billing job has found an invalid database",
+    "Mar 01 10:00:00 cp1 containerd[812]: panic: freepages: failed to get all reachable pages",
+  ])
+  func `a few words of etcd in the line of another program explain nothing`(line: String) {
+    #expect(!reading(line).isUnderstood)
+  }
+
+  @Test(arguments: [
+    ("panic: cannot open database at /srv/member/snap/db (mmap too large)", "database-too-large"),
+    (
+      zap("fatal", "discovery failed", "membership: too many learner members in cluster"),
+      "learners-too-many"
+    ),
+    ("Error: invalid database", "database-invalid"),
+    ("Mar 01 10:00:00 cp1 etcd[812]: panic: invalid database", "database-invalid"),
+  ])
+  func `a failed start is explained by what can be done while etcd is down`(
+    line: String,
+    id: String
+  ) {
+    let found = reading(line)
+    #expect(found.isUnderstood && ids(line) == [id])
+    guard case .messages(let explanation)? = found.answers.first?.subject else { return }
+    #expect(explanation.advice.first?.commands.contains("assay verify DIR") == true)
+  }
+
   @Test func `a member that is not reached counts, except until a start succeeds and in a stop`() {
     #expect(troubles(Self.starting, Self.unreachable, Self.ready) == [])
     #expect(troubles(Self.ready, Self.signal, Self.unreachable) == [])

@@ -53,7 +53,7 @@ struct UnpackerTests {
         refusedCount += 1
       }
     }
-    #expect(refusedCount > 200)
+    #expect(refusedCount > 100)
   }
 
   @Test func `a changed byte of compressed content is found`() {

@@ -151,9 +151,9 @@ package struct LogExplainer {
     for match in matches where match.message >= texts.count {
       enter(ServerPhase.beginnings[match.message - texts.count].phase, line: number)
     }
-    let text = best(of: matches.filter { $0.message < texts.count }, level, isOfEtcd: isOfEtcd)
+    let match = best(of: matches.filter { $0.message < texts.count }, level, isOfEtcd: isOfEtcd)
     let isOfStop = phase == .stopping && isOfEtcd && level != .fatal
-    guard let text else {
+    guard let match, case let text = texts[match.message] else {
       if level == .fatal { unknownEnd = (number, Array(bytes[line])) }
       if level == .error, !isOfStop {
         let count = (unknownErrors?.count ?? 0) + 1
@@ -162,8 +162,14 @@ package struct LogExplainer {
       return
     }
     if isOfStop, text.subject.isPassing { return }
+    // Other programs use bolt and raft too, and a few plain words can stand in any sentence.
+    let isPlain = match.followsWord && match.wordCount <= 3 && !text.text.contains(":")
+    let isChance =
+      !isOfEtcd && text.message?.program == .server
+      && (isPlain || JournalTag(bytes[line])?.mayBeEtcd == false)
+
     // A line that does not name its cause must not count as one that does.
-    let isGuess = text.role < .cause
+    let isGuess = text.role < .cause || isChance
     let new = Answer(text.subject, message: text.message, isGuess: isGuess)
     answers[text.key + (isGuess ? "?" : ""), default: new].add(
       bytes[line],
@@ -193,7 +199,7 @@ package struct LogExplainer {
   ///   words. There only the server's own messages are taken, unless one of them announces an error.
   ///   Other programs, such as k3s, log errors at any level.
   private func best(of all: [MessageIndex.Match], _ level: ServerLogLevel?, isOfEtcd: Bool)
-    -> Catalogue.Text?
+    -> MessageIndex.Match?
   {
     func role(_ match: MessageIndex.Match) -> KnownMessage.Role { texts[match.message].role }
     var matches = all.filter { !isOfEtcd || role($0) != .origin }
@@ -207,7 +213,7 @@ package struct LogExplainer {
     return outermost.max { left, right in
       (role(left), left.words.lowerBound, left.wordCount)
         < (role(right), right.words.lowerBound, right.wordCount)
-    }.map { texts[$0.message] }
+    }
   }
 }
 

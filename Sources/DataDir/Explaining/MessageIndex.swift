@@ -20,6 +20,8 @@ struct MessageIndex {
     var words: Range<Int>
     /// Number of words in the message itself.
     var wordCount: Int
+    /// Whether it continues a sentence: only a space stands between it and the word before it.
+    var followsWord = false
   }
 
   /// The parts of a message that were found so far in the current text.
@@ -40,6 +42,8 @@ struct MessageIndex {
   private var progress: [Progress]
   private var text = 0
   private var words: [Int32] = []
+  /// Where each of these words begins in the text.
+  private var offsets: [Int] = []
 
   /// Builds the index.
   ///
@@ -94,8 +98,12 @@ struct MessageIndex {
   /// - Complexity: O(*n*) in the number of bytes
   mutating func matches(in bytes: [UInt8], _ range: Range<Int>) -> [Match] {
     words.removeAll(keepingCapacity: true)
+    offsets.removeAll(keepingCapacity: true)
     var reader = WordReader(bytes, range)
-    while let word = reader.next() { words.append(vocabulary[word.hash]) }
+    while let word = reader.next() {
+      words.append(vocabulary[word.hash])
+      offsets.append(word.range.lowerBound)
+    }
     text += 1
     var matches: [Match] = []
     for start in words.indices where words[start] != 0 {
@@ -106,7 +114,11 @@ struct MessageIndex {
         guard node != 0 else { break }
         end += 1
         for part in parts[node] {
-          if let match = advance(part, start..<end) { matches.append(match) }
+          guard var match = advance(part, start..<end) else { continue }
+          let before = bytes[range.lowerBound..<offsets[match.words.lowerBound]].suffix(2)
+          match.followsWord =
+            before.last == 0x20 && (0x61...0x7a).contains((before.first ?? 0) | 0x20)
+          matches.append(match)
         }
       }
     }

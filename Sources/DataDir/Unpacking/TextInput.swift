@@ -100,6 +100,34 @@ package struct TextInput {
   ///
   /// - Throws: `FileError`, also if it is too long or is not Unicode text.
   package mutating func contents(byteCountMax: Int) throws(FileError) -> [UInt8] {
+    let text = try bytes(byteCountMax: byteCountMax)
+    try requireText(text, firstLine: 1)
+    return text
+  }
+
+  /// Returns a whole file of settings, whose comments may be in any encoding.
+  ///
+  /// `systemBytes` gives the bytes of such a comment back.
+  fileprivate mutating func settings(byteCountMax: Int) throws(FileError) -> String {
+    var lines: [String] = []
+    for line in try bytes(byteCountMax: byteCountMax).split(
+      separator: 0x0A,
+      omittingEmptySubsequences: false
+    ) {
+      let blanks = line.prefix { $0 == 0x20 || $0 == 0x09 }
+      let rest = Array(line[blanks.endIndex...])
+      if "#;".utf8.contains(rest.first ?? 0), rest.rawSpan.firstInvalidUTF8(in: rest.indices) != nil
+      {
+        lines.append(String(decoding: blanks, as: UTF8.self) + String(systemBytes: rest))
+      } else {
+        try requireText(rest, firstLine: lines.count + 1)
+        lines.append(String(decoding: line, as: UTF8.self))
+      }
+    }
+    return lines.joined(separator: "\n")
+  }
+
+  private mutating func bytes(byteCountMax: Int) throws(FileError) -> [UInt8] {
     var text: [UInt8] = []
     while let piece = try nextPiece() {
       guard piece.count <= byteCountMax - text.count else {
@@ -107,7 +135,6 @@ package struct TextInput {
       }
       text += piece
     }
-    try requireText(text, firstLine: 1)
     return text
   }
 
@@ -159,13 +186,23 @@ extension FileSystem {
   ///
   /// - Throws: `FileError`, also if it is too long or is not Unicode text.
   package func text(of path: String, byteCountMax: Int) throws(FileError) -> [UInt8] {
+    var input = try textInput(path)
+    return try input.contents(byteCountMax: byteCountMax)
+  }
+
+  /// Does the same for a file of settings, whose comments may be in any encoding.
+  package func settings(in path: String, byteCountMax: Int) throws(FileError) -> String {
+    var input = try textInput(path)
+    return try input.settings(byteCountMax: byteCountMax)
+  }
+
+  private func textInput(_ path: String) throws(FileError) -> TextInput {
     let file = try open(path)
     var offset = 0
-    var input = TextInput(path) { () throws(FileError) in
+    return TextInput(path) { () throws(FileError) in
       let piece = try file.bytes(at: offset, byteCount: 64 << 10)
       offset += piece.count
       return piece
     }
-    return try input.contents(byteCountMax: byteCountMax)
   }
 }

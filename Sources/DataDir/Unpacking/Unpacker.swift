@@ -13,6 +13,8 @@ package struct Unpacker {
     case tar
     /// In a zip archive.
     case zip
+    /// In a zip archive whose end is cut off.
+    case cutZip
     /// Between text; the range is that of the backup.
     case text(around: Range<Int>)
   }
@@ -74,7 +76,7 @@ package struct Unpacker {
       return try TarReader.tree(of: file, limits)
     }
     if head.starts(with: ZipDirectory.mark) {
-      try enter(.zip)
+      try enter(ZipDirectory.isComplete(file) ? .zip : .cutZip)
       return try unzip(file)
     }
     if let compression = Compression(head: head) {

@@ -137,6 +137,7 @@ package final class UnpackingFileSystem: Sendable {
       case .compressed(let compression): "\(compression) data"
       case .tar: "a tar archive"
       case .zip: "a zip archive"
+      case .cutZip: "a zip archive without its directory"
       case .text: "a backup with text around it, proven by its SHA-256"
       }
     }
@@ -150,7 +151,8 @@ package final class UnpackingFileSystem: Sendable {
     guard !isUnpacked(path) else { return unpackingCommand(for: path) }
     let remedy: ActualFormat.Remedy
     switch layers.first {
-    case nil: return nil
+    // `unzip` reads no archive without its directory.
+    case nil, .cutZip: return nil
     case .compressed(let compression):
       remedy = layers.dropFirst().first == .tar ? .untar : .decompress(with: compression.rawValue)
     case .tar: remedy = .untar
@@ -250,6 +252,14 @@ extension UnpackingFileSystem: WritableFileSystem {
       return NeedlessLock()
     }
     return try entry(path) == nil ? try disk.lock(path, mode) : NeedlessLock()
+  }
+
+  package func lockDirectory(_ path: String) throws(FileError) -> any FileLock {
+    try writable(path).lockDirectory(path)
+  }
+
+  package func copyAttributes(of source: String, to target: String) throws(FileError) {
+    try writable(source, target).copyAttributes(of: source, to: target)
   }
 
   package func otherWriters(of path: String) throws(FileError) -> [LockHolder] {

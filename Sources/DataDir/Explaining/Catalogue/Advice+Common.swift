@@ -11,6 +11,12 @@ extension Advice {
   /// For damage that the files show.
   static let recover = Advice(.repair)
 
+  /// For a message that the files of the member can cause, too.
+  static let checkFiles = Advice(
+    "The files of the member can be the cause; check them.",
+    ["assay verify DIR"]
+  )
+
   /// For members that may not belong together.
   static let compareMembers = Advice(.choose)
 

@@ -148,7 +148,7 @@ extension Catalogue {
       "Another process has the data directory open, usually an etcd that still runs or hangs. "
         + "Opening a very large database on a slow disk can take that long, too.",
       check: "fuser -v DIR/member/snap/db",
-      advice: [.findHolder]
+      advice: [.findHolder, .checkFiles]
     ),
     Explanation(
       "database-commit-failed",
@@ -197,7 +197,7 @@ extension Catalogue {
       .error,
       [
         KnownMessage("mmap allocate error", since: "3.1"),
-        KnownMessage("mmap too large", since: "3.1"),
+
         KnownMessage("mmap failed", since: "3.5"),
         KnownMessage("mlock error", since: "3.4"),
         KnownMessage("mlock error … operation not permitted", since: "3.4"),
@@ -209,8 +209,19 @@ extension Catalogue {
         Advice(
           "Raise the limit of etcd's process, for systemd with `LimitAS` or `LimitMEMLOCK` in the "
             + "unit, or start etcd without the memory lock."
-        )
+        ),
+        .checkFiles,
       ]
+    ),
+    Explanation(
+      "database-too-large",
+      .error,
+      [KnownMessage("mmap too large", since: "3.1")],
+      "The file is larger than bolt can map: 2 GB in a 32-bit etcd, and 256 TB otherwise. No limit of "
+        + "the process is the cause. A damaged file system can give a file such a size.",
+      findings: ["B2"],
+      check: "ls -l DIR/member/snap/db",
+      advice: [.recover, .shrinkStopped]
     ),
     Explanation(
       "defragment-failed",

@@ -66,6 +66,7 @@ extension Catalogue {
           "If the file lies elsewhere, as a key does, give it to that user.",
           ["chown USER FILE"]
         ),
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -139,6 +140,7 @@ extension Catalogue {
       advice: [
         Advice("Raise the memory limit, or find the client that lists too many keys at once."),
         .shrinkStopped,
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -148,7 +150,10 @@ extension Catalogue {
       "A file does not exist: a certificate, the configuration, or a part of the data directory. "
         + "The message says which.",
       check: "namei -l FILE",
-      advice: [Advice("Correct the path. In a container, check that the directory is mounted.")]
+      advice: [
+        Advice("Correct the path. In a container, check that the directory is mounted."),
+        .checkFiles,
+      ]
     ),
     Explanation(
       "file-kind",
@@ -157,7 +162,9 @@ extension Catalogue {
       "There is a file where etcd needs a directory, or the other way round. Docker creates a "
         + "directory if it is to mount a file that does not exist.",
       check: "namei -l FILE",
-      advice: [Advice("Correct the path or the mount, or move away what is in the way.")]
+      advice: [
+        Advice("Correct the path or the mount, or move away what is in the way."), .checkFiles,
+      ]
     ),
   ]
 }

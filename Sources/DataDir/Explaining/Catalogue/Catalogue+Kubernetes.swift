@@ -48,7 +48,8 @@ extension Catalogue {
             "etcdctl --endpoints ENDPOINT member list -w table",
             "etcdctl --endpoints ENDPOINT member remove ID",
           ]
-        )
+        ),
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -69,6 +70,7 @@ extension Catalogue {
           ["k3s server --cluster-reset --server=''"],
           loses: "the other members, which must join anew"
         ),
+        .checkFiles,
       ],
       threads: ["k3s-io/k3s#5352"]
     ),
@@ -90,7 +92,8 @@ extension Catalogue {
             "journalctl -u k3s | assay explain",
             "cat /var/log/pods/*_etcd-*/etcd/* | assay explain",
           ]
-        )
+        ),
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -142,6 +145,7 @@ extension Catalogue {
             + "again.",
           loses: "the Secrets encrypted with the lost key"
         ),
+        .checkFiles,
       ],
       threads: ["kubernetes#66844"]
     ),

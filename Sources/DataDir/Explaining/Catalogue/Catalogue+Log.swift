@@ -175,7 +175,7 @@ extension Catalogue {
         + "the end of the message: no space, no permission, or a file system that lacks what etcd "
         + "needs.",
       check: "df -h DIR",
-      advice: [.freeDisk, .takeOwnership],
+      advice: [.freeDisk, .takeOwnership, .checkFiles],
       threads: ["etcd#3591", "etcd#5518"]
     ),
     Explanation(

@@ -35,7 +35,8 @@ extension Catalogue {
         + "id can never come back; a new member at the same address gets another one.",
       check: "etcdctl --endpoints ENDPOINT member list -w table",
       advice: [
-        Advice("If it should belong to the cluster, add it as a new member.", Advice.joinAnew)
+        Advice("If it should belong to the cluster, add it as a new member.", Advice.joinAnew),
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -175,12 +176,12 @@ extension Catalogue {
           since: "3.4"
         ),
         KnownMessage("can only promote a learner member", since: "3.4"),
-        KnownMessage("too many learner members in cluster", since: "3.4"),
+
         KnownMessage("etcdserver: rpc not supported for learner", since: "3.4"),
         KnownMessage("rejecting promote learner: learner is not ready", since: "3.6"),
       ],
       "A learner receives the WAL but does not vote, and it refuses most requests. It can be "
-        + "promoted once it has caught up. A cluster takes one learner at a time.",
+        + "promoted once it has caught up.",
       check: "etcdctl --endpoints ENDPOINT member list -w table",
       advice: [
         Advice(
@@ -190,6 +191,23 @@ extension Catalogue {
         )
       ],
       threads: ["etcd#19557"]
+    ),
+    Explanation(
+      "learners-too-many",
+      .error,
+      [KnownMessage("too many learner members in cluster", since: "3.4")],
+      "A cluster takes one learner, unless a flag allows more. Since 3.6, etcd also exits at its "
+        + "start if its files list more learners than that.",
+      advice: [
+        Advice(
+          "If etcd exits with this, start it with --max-learners and the number of its learners.",
+          ["assay cluster members DIR", "assay verify DIR"]
+        ),
+        Advice(
+          "If `member add` fails with this, first promote or remove the learner that is there.",
+          ["etcdctl --endpoints ENDPOINT member list -w table"]
+        ),
+      ]
     ),
     Explanation(
       "member-exists",

@@ -99,7 +99,8 @@ extension Catalogue {
             "crictl ps -a --name etcd", "crictl logs CONTAINER 2>&1 | assay explain",
             "journalctl -u etcd | assay explain",
           ]
-        )
+        ),
+        .checkFiles,
       ]
     ),
     Explanation(

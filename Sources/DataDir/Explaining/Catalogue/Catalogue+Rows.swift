@@ -198,7 +198,7 @@ extension Catalogue {
         KnownMessage("backend.Term (…) must be", since: "3.5"),
         KnownMessage("backend.Term (…) expected ==", since: "3.5"),
         KnownMessage("verification of persisted state failed", since: "3.4"),
-        KnownMessage("Verification failed", since: "3.4"),
+        KnownMessage("Verification failed … data-dir", since: "3.4"),
         KnownMessage("shouldn't be less than the previous revision", since: "3.6"),
         KnownMessage("is less than the w.startRev(…) for watchID", since: "3.5", through: "3.6"),
         KnownMessage("Called outside of APPLY!", since: "3.5"),

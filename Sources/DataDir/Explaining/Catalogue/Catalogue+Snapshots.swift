@@ -44,7 +44,7 @@ extension Catalogue {
       [KnownMessage("assertion failed: tx closed", since: "3.1")],
       "etcd has used a database that it had closed. That is a bug of etcd, and no sign of damage. "
         + "3.5.0 and 3.5.1 end so once, if they install a `.snap.db` file at their start.",
-      advice: [Advice("Start etcd again, and upgrade to the newest patch release.")],
+      advice: [Advice("Start etcd again, and upgrade to the newest patch release."), .checkFiles],
       threads: ["etcd#13501"]
     ),
     Explanation(
@@ -152,7 +152,7 @@ extension Catalogue {
       "etcd could not write a snapshot, so it stopped. The reason is at the end of the message: no "
         + "space, no permission, or a failing disk.",
       check: "df -h DIR",
-      advice: [.freeDisk, .takeOwnership, .replaceMember]
+      advice: [.freeDisk, .takeOwnership, .replaceMember, .checkFiles]
     ),
     Explanation(
       "purge-failed",
@@ -165,7 +165,7 @@ extension Catalogue {
       "etcd could not delete an old file that it does not need any more, so it stopped. Something "
         + "changed the permissions of the directory, or the file system became read-only.",
       check: "ls -la DIR/member/wal DIR/member/snap",
-      advice: [.takeOwnership, .freeDisk]
+      advice: [.takeOwnership, .freeDisk, .checkFiles]
     ),
     Explanation(
       "snapshot-transfer",
@@ -192,6 +192,7 @@ extension Catalogue {
           "Make the database smaller, and give slow members more time with a higher "
             + "`--snapshot-count`."
         ), .makeRoom,
+        .checkFiles,
       ]
     ),
     Explanation(

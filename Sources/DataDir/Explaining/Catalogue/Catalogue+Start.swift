@@ -195,6 +195,7 @@ extension Catalogue {
       advice: [
         Advice("If it has `proxy` and `member`, move away the one that does not belong there."),
         Advice("If it is a file, correct `--data-dir`."), .takeOwnership,
+        .checkFiles,
       ]
     ),
     Explanation(
@@ -210,7 +211,8 @@ extension Catalogue {
         Advice(
           "Move whatever does not belong to etcd out of the directory. `member.before-repair` and "
             + "`member.old` are the old files that assay keeps; delete them once the member serves well."
-        )
+        ),
+        .checkFiles,
       ]
     ),
     Explanation(

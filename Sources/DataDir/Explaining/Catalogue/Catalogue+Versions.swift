@@ -35,6 +35,7 @@ extension Catalogue {
           "For an older 3.4, restore a backup from before the upgrade with its own `etcdctl`.",
           loses: "everything written after the backup"
         ),
+        .checkFiles,
       ]
     ),
     Explanation(

@@ -195,6 +195,8 @@ extension FrozenFileSystem: FileSystem {
     return try base.details(path)
   }
 
+  package func realPath(_ path: String) throws(FileError) -> String { try base.realPath(path) }
+
   /// Returns who has locked a file; a frozen file is in use even if its lock is not visible.
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
     let holders = try base.exists(path) ? try base.lockHolders(of: path) : []
