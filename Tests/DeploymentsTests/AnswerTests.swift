@@ -57,6 +57,23 @@ struct SystemdAnswerTests {
     }
   }
 
+  @Test(arguments: [
+    ("\u{7F}ELF etcd Version: %s", "3.5.16"), ("#!/bin/sh\n# etcd Version: 3\nexec server", nil),
+    ("\u{7F}ELF of a wrapper", nil),
+  ])
+  func `only etcd itself is run to ask for its release`(program: String, release: String?) throws {
+    files.set("/bin/etcd", Array(program.utf8))
+    let programs = Answers(outputs: [
+      "systemctl show":
+        "ExecStart={ path=/bin/etcd ; argv[]=/bin/etcd --data-dir /old ; ignore_errors=no }\nLoadState=loaded\n",
+      "/bin/etcd --version": "etcd Version: 3.5.16\n",
+    ])
+    #expect(
+      try Deployment(Self.unit, host: Deployments.Host(programs: programs), on: files).release
+        == release
+    )
+  }
+
   @Test func `systemd is not asked about copies of units`() throws {
     let found = try read(loaded: "/bin/etcd --data-dir /new", unitPath: "/etc/systemd/system")
     #expect(found.dataDirectory == "/old")

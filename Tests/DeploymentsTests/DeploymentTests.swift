@@ -67,7 +67,7 @@ struct DeploymentTests {
   @Test(arguments: [
     ("", "not one manifest"), ("a: [\nb: secret: c", "line 2"),
     ("kind: Service", "not that of a Pod"),
-    ("kind: Pod", "no container"), ("ETCD_NAME=a\nsecret", "line 2"),
+    ("kind: Pod", "no container"), ("ETCD_NAME=a\n. secret", "line 2"),
     ("ETCD_NAME='secret", "quote"),
     ("a: *secret", "no anchor"), ("a: " + String(repeating: "[", count: 200), "deeper"),
     (

@@ -68,7 +68,10 @@ struct DropInTests {
   }
 
   @Test func `a drop-in that cannot be read leaves the directory unknown`() throws {
-    #expect(try directory(by: "etcd-main.service", comment: "déplacé", unit: "etcd-main") == nil)
+    #expect(
+      try directory(by: "etcd-main.service", comment: "\nA=déplacé", unit: "etcd-main") == nil
+    )
+    #expect(try directory(by: "etcd-main.service", comment: "déplacé", unit: "etcd-main") == "/new")
   }
 }
 
@@ -104,7 +107,8 @@ struct ComposeProjectTests {
   private static let understood: [[String: String]] = [
     ["compose.override.yaml": moving], ["docker-compose.override.yml": moving],
     ["compose.override.yml": moving, "compose.override.yaml": "services: {}\n"],
-    [".env": "DATA=./new # moved\n"], [".env": "A=new\nexport DATA=\"./${A}\"\n"],
+    [".env": "# déplacé\nDATA=./new\n"], [".env": "DATA=./new # moved\n"],
+    [".env": "A=new\nexport DATA=\"./${A}\"\n"],
     [".env": "COMPOSE_FILE=compose.yaml:sub/prod.yaml\n", "sub/prod.yaml": moving],
     [".env": "COMPOSE_PATH_SEPARATOR=,\nCOMPOSE_FILE=compose.yaml,p.yaml\n", "p.yaml": moving],
     [
@@ -114,7 +118,7 @@ struct ComposeProjectTests {
   ]
 
   private static let others: [[String: String]] = [
-    [".env": "# déplacé\nDATA=./new\n"], [".env": "DATA: ./new\n"],
+    [".env": "DATA: ./new\n"],
     ["compose.override.yaml": "services: {etcd: {volumes: !override [./new:/d]}}\n"],
     [
       "compose.yaml":
@@ -153,7 +157,7 @@ struct ComposeProjectTests {
     let said = RealCompose(folder: scratch.path).output(of: ["docker-compose", "config"])
     #expect(said?.contains("source: \(scratch.path("new"))\n") == true, "\(said ?? "")")
     // Only the files of variables must be ours to read, since they may name further files.
-    guard !Self.others.prefix(2).contains(texts) else { return }
+    guard texts != Self.others[0] else { return }
     #expect(try directory(in: scratch, RealCompose()) == scratch.path("new"))
   }
 }

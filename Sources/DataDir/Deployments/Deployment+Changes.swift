@@ -17,7 +17,10 @@ extension Deployment {
     (Self.discoveryFlags + ["force-new-cluster"]).filter {
       name in
       // The files count, too: the supervisor reads them again for a member that joins.
-      [resolution.next, resolution.read].contains { !["", "false"].contains($0.flags[name] ?? "") }
+      [resolution.next, resolution.read].contains { start in
+        guard let value = start.flags[name], !value.isEmpty else { return false }
+        return name != "force-new-cluster" || Bool(goText: value) != false
+      }
     }
   }
 

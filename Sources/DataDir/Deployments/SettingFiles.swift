@@ -13,10 +13,7 @@ struct SettingFiles {
   /// Returns the text of a file.
   func text(_ path: String) throws(FileError) -> String {
     if let text = changed[path] { return text }
-    return String(
-      decoding: try disk.text(of: path, byteCountMax: YAMLReader.byteCountMax),
-      as: UTF8.self
-    )
+    return try disk.settings(in: path, byteCountMax: YAMLReader.byteCountMax)
   }
 
   /// Returns the text of a file; nil if it is missing, may not be read, or is no text.
@@ -59,7 +56,7 @@ struct SettingFiles {
 
   /// Returns the only document of a YAML file, which is a mapping.
   func document(_ path: String) throws -> JSONValue {
-    let bytes = Array(try text(path).utf8)
+    let bytes = try text(path).systemBytes
     let documents: [JSONValue]
     do throws(YAMLError) {
       documents = try YAMLReader.documents(in: bytes).filter { $0 != .null }

@@ -32,7 +32,7 @@ struct StartSearch {
     if EnvironmentFile.begins(text) != false {
       if let found = try unitThatReads(path, named: unit) { return found }
       if EnvironmentFile.begins(text) == true {
-        try start.read(path, by: .shell, files)
+        try start.read(path, by: .any, files)
         try start.runServer(quotedWords(start.variables["DAEMON_ARGS"] ?? ""), files)
         return try resolution(start, under: unit)
       }

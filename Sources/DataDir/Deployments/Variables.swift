@@ -59,6 +59,12 @@ extension String? {
 }
 
 extension Scalars {
+  /// Whether a line without its leading blanks is a comment for systemd.
+  var isComment: Bool { first == "#" || first == ";" }
+
+  /// Whether a line ends in a backslash that no other one escapes.
+  var isContinued: Bool { !reversed().prefix { $0 == "\\" }.count.isMultiple(of: 2) }
+
   /// Reads what follows a `$` in a shell or in Compose, and returns its value.
   ///
   /// The output of a command is unknown, and so is a variable that is not set and has no default.

@@ -74,7 +74,7 @@ extension Deployment {
     if case .systemd(let name) = supervisor { unit = SystemdUnit(name, host: host, files) }
     let settings = try RancherSettings(product, unit: unit, root: String(root ?? ""), files)
     let joins = settings["server"] != nil && settings["token"] ?? settings["token-file"] != nil
-    guard !joins || settings["cluster-init"] ?? "false" != "false" else { return }
+    guard !joins || Bool(goText: settings["cluster-init"] ?? "false") != false else { return }
     throw DeploymentError(
       settings.path,
       "without its data, \(product.title) would start a new, empty cluster; set `server` to the URL "

@@ -38,6 +38,9 @@ struct SystemdUnit {
   /// Its files and folders that cannot be read.
   private var unreadPaths: [String] = []
 
+  /// Its files that old and new releases of systemd read differently.
+  private var ambiguousPaths: [String] = []
+
   /// Reads a unit; nil if it has no file.
   ///
   /// - Parameters:
@@ -81,7 +84,11 @@ struct SystemdUnit {
       [main]
       + dropIns.sorted { $0.key < $1.key }.map(\.value).filter { files.realPath($0) != "/dev/null" }
     for path in paths {
-      if let text = files.readableText(path) { read(text) } else { unreadPaths.append(path) }
+      if let text = files.readableText(path) {
+        read(text, of: path)
+      } else {
+        unreadPaths.append(path)
+      }
     }
   }
 
@@ -119,12 +126,20 @@ struct SystemdUnit {
       .filter { files.realPath($0.paths[0]) != "/dev/null" }
   }
 
-  private mutating func read(_ text: String) {
-    var (section, line) = ("", "")
+  private mutating func read(_ text: String, of path: String) {
+    var (section, line, mayBeComment) = ("", "", false)
     for raw in (text + "\n").split(separator: "\n", omittingEmptySubsequences: false) {
       let part = Self.trimmed(raw)
-      if part.hasPrefix("#") || part.hasPrefix(";") { continue }
-      guard !part.hasSuffix("\\") else {
+      let scalars = part[...].unicodeScalars
+      // Before systemd 240, a comment that ends in a backslash goes on in the next line.
+      if mayBeComment, !scalars.isComment,
+        part.hasPrefix("[") || section == "[Service]" && part.contains("=")
+      {
+        ambiguousPaths.append(path)
+      }
+      mayBeComment = line.isEmpty && scalars.isComment && scalars.isContinued
+      if scalars.isComment { continue }
+      guard !scalars.isContinued else {
         line += part.dropLast() + " "
         continue
       }
@@ -181,6 +196,9 @@ struct SystemdUnit {
       words: words,
       expands: !prefix.contains(":"),
       doubts: unreadPaths.map { "\(shown($0)) cannot be read as text in UTF-8" }
+        + ambiguousPaths.map {
+          "a comment in \(shown($0)) ends in a backslash, which hides the next line before systemd 240"
+        }
     )
   }
 

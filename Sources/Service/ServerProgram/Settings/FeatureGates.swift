@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import Monitoring
 
 /// The features that `--feature-gates` switches on or off.
@@ -46,7 +47,7 @@ struct FeatureGates {
       guard let gate = pair.first.flatMap(Gate.init) else {
         throw SettingsProblem(message: "unrecognized feature gate: \(part)", status: 2)
       }
-      guard pair.count == 2, let value = GoValue.bool(pair[1]) else {
+      guard pair.count == 2, let value = Bool(goText: pair[1]) else {
         throw SettingsProblem(message: "invalid value of feature gate \(gate.rawValue)", status: 2)
       }
       values[gate] = value

@@ -1,3 +1,5 @@
+internal import ByteCoding
+
 /// A flag as the command line and the help know it; its ``Setting`` gives its value a type.
 ///
 /// Each can also be given as an environment variable, `--data-dir` as `ETCD_DATA_DIR`, and in a
@@ -72,7 +74,7 @@ extension Setting<[String]> {
 
 extension Setting<Bool> {
   static func bool(_ name: String, _ initial: Bool, _ help: String?) -> Self {
-    Self(name, .bool, "\(initial)", help) { GoValue.bool($0) ?? initial }
+    Self(name, .bool, "\(initial)", help) { Bool(goText: $0) ?? initial }
   }
 }
 

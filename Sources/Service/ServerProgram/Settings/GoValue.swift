@@ -1,14 +1,5 @@
 /// Parses values in the syntax of Go.
 enum GoValue {
-  /// Parses `true` or `false` in the forms that Go accepts; nil for anything else.
-  static func bool(_ text: String) -> Bool? {
-    switch text {
-    case "1", "t", "T", "true", "TRUE", "True": true
-    case "0", "f", "F", "false", "FALSE", "False": false
-    default: nil
-    }
-  }
-
   /// A time such as `1h0m0s`, `1.5s` or `100ms`, in whole milliseconds; nil for any other text.
   static func milliseconds(_ text: String) -> Int64? {
     if text == "0" { return 0 }

@@ -117,7 +117,7 @@ struct Settings<Flags: ProgramFlags> {
     let isValid =
       switch flag.kind {
       case .text, .list: true
-      case .bool: GoValue.bool(value) != nil
+      case .bool: Bool(goText: value) != nil
       case .number(let range): Int64(value).map(range.contains) ?? false
       case .duration: GoValue.milliseconds(value) != nil
       }
