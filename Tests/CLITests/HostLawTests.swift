@@ -92,7 +92,10 @@ struct HostLawTests {
   @Test func `the printed restore runs with the options that reach the hosts`() throws {
     let hosts = try Hosts()
     let source = "ssh://cp\(hosts.scratch.path("m1"))/member/snap/db"
-    let run = try hosts.run("assay snap restore \(source) --data-dir new --rsh 'ssh -p 2222'")
+    let run = try hosts.run(
+      "assay snap restore \(source) --data-dir new --accept-loss --rsh 'ssh -p 2222'"
+    )
+    #expect(run.output.contains("has later ones"), "\(run)")
     #expect(try run.status == 0 && hosts.run("assay verify new").status == 0, "\(run)")
   }
 

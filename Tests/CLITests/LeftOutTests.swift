@@ -12,19 +12,61 @@ struct LeftOutTests {
     #expect(run.status == 16 && run.errors.contains("--output needs"), "\(run)")
   }
 
-  @Test(arguments: ["member/snap/db", "member/snap"])
-  func `a restore from the database of a member names the later writes of its WAL`(part: String)
+  @Test(
+    arguments: [
+      "restore $db --data-dir new", "backup $db new", "export $db", "kube list $db",
+      "db alarm disarm $db --output new", "db defrag $db --output new",
+    ],
+    ["m/member/snap/db", "m/member/snap", "link"]
+  )
+  func `no verb takes the database of a member without the later writes of its WAL`(
+    line: String,
+    path: String
+  ) throws {
+    let member = Repository.path("Fixtures/etcd-3.5-three-members/m1")
+    let desk = try Desk("cp -R '\(member)' m && ln -s m/member/snap/db link")
+    let run = try desk.run("db=\(path); assay \(line)")
+    #expect(
+      run.status == 4 && (run.output + run.errors).contains("has later ones, in entries"),
+      "\(run)"
+    )
+    #expect(try !desk.names().contains("new"))
+  }
+
+  @Test
+  func
+    `a restore of that database needs the loss accepted, and one of a copy or the directory not`()
     throws
   {
     let member = Repository.path("Fixtures/etcd-3.5-three-members/m1")
     let desk = try Desk("cp -R '\(member)' m && cp m/member/snap/db alone")
-    let run = try desk.run("assay snap restore m/\(part) --data-dir new")
-    #expect(run.status == 0 && run.output.contains("lacks the writes of entries"), "\(run)")
+    #expect(try desk.run("assay restore m/member/snap/db --data-dir new --accept-loss").status == 0)
     for source in ["m", "alone"] {
       let whole = try desk.run("assay snap restore \(source) --data-dir from-\(source)")
-      #expect(whole.status == 0 && !whole.output.contains("lacks"), "\(whole)")
+      #expect(whole.status == 0 && !whole.output.contains("missing"), "\(whole)")
     }
     #expect(try desk.run("assay diff new from-m").status == 4)
+  }
+
+  @Test(arguments: ["restore $db --data-dir new", "backup $db new", "export $db"])
+  func `the database of a member is enough exactly if its WAL is whole and has no more`(
+    line: String
+  ) throws {
+    for (damage, status) in [
+      ("true", 0), ("truncate -s 9000 d/member/wal/*.wal", 4), ("rm -r d/member/wal", 4),
+    ] {
+      let run = try Desk(damage).run("db=d/member/snap/db; assay \(line) > /dev/null")
+      #expect(run.status == status, "\(damage): \(run)")
+    }
+  }
+
+  @Test func `a repair of only the database of a member asks for the directory`() throws {
+    let member = Repository.path("Fixtures/etcd-3.5-three-members/m1")
+    let desk = try Desk(
+      "cp -R '\(member)' m && dd if=/dev/zero of=m/member/snap/db bs=4096 count=2 conv=notrunc"
+    )
+    let run = try desk.run("assay repair m/member/snap/db --output new --accept-loss")
+    #expect(run.status == 4 && run.output.contains("name the directory"), "\(run)")
   }
 
   @Test func `a backup of an earlier state names the v2 keys that it leaves out`() throws {

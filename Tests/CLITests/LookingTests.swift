@@ -41,7 +41,12 @@ struct LookingTests {
     let before = try TreeFingerprint(scratch.path)
     for form in look.forms {
       let run = try Tool.assay(look.verb.words + [copy] + form)
-      expectAnswer(run)
+      if look.verb.words == ["kube", "list"], run.status == 4 {
+        // The keys of these fixtures are named as in Kubernetes, and their values are random bytes.
+        #expect(run.errors.contains(": not a Kubernetes object"))
+      } else {
+        expectAnswer(run)
+      }
       #expect(try Tool.assay(look.verb.words + [copy] + form) == run, "the same every time")
     }
     #expect(try TreeFingerprint(scratch.path) == before)
@@ -63,7 +68,8 @@ struct LookingTests {
 
   @Test(arguments: Verb.looking.sampled(oneIn: 5))
   func `a closed pipe is no error`(verb: Verb) throws {
-    let path = Repository.path("Fixtures/etcd-3.5")
+    let name = verb.words.first == "kube" ? "kubernetes/cluster.db" : "etcd-3.5"
+    let path = Repository.path("Fixtures/" + name)
     let words = verb.words.joined(separator: " ")
     let run = try Tool.shell(
       "{ \"$ASSAY\" \(words) '\(path)'; echo status $? >&2; } | head -c 1 > /dev/null"

@@ -64,6 +64,22 @@ struct NightlyTests {
     #expect(try desk.run("rm b/z.db && assay verify -q --max-key-drop 20 b").status == 0)
   }
 
+  @Test(arguments: [
+    ("1000", "", 4), ("1000", "--quota-backend-bytes 900000000", 0), ("0", "", 0), ("-1", "", 0),
+    ("$SIZE", "", 8),
+  ])
+  func `the quota is that of the deployment, unless one is given`(
+    quota: String,
+    option: String,
+    status: Int32
+  ) throws {
+    let desk = try Desk(
+      "printf 'ETCD_%s\\n' DATA_DIR=$PWD/d 'QUOTA_BACKEND_BYTES=\(quota)' > e.env"
+    )
+    let run = try desk.run("assay verify --deployment e.env --max-quota-use 80 \(option)")
+    #expect(run.status == status, "\(run)")
+  }
+
   @Test func `the quota is compared with the size that etcd counts`() throws {
     // The database of the fixture has 116 pages.
     let line = "assay verify d --max-quota-use 50 --quota-backend-bytes"

@@ -35,7 +35,7 @@ struct RepeatedStepsTests {
   {
     let desk = try Desk(Self.copyMembers + " && assay snap backup m1 0.db")
     let cluster = try command("to keep", in: desk.run("assay snap restore 0.db"))
-    let urls = try #require(cluster.split(separator: " ").last)
+    let urls = try #require(cluster.firstMatch(of: /--initial-cluster (\S+)/)).1
     for name in ["m1", "m2"] {
       let restore = "assay snap restore 0.db --data-dir \(name) --name \(name) --in-place"
       try #require(

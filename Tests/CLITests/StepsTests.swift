@@ -83,7 +83,7 @@ struct StepsTests {
   {
     let desk = try Desk(
       "\(three) && \(unit(for: "m2")) && echo ETCD_NAME=m2 >> env && mkdir units/store.service.d"
-        + " && printf '# \\351\\n' > units/store.service.d/a.conf"
+        + " && printf 'A=\\351\\n' > units/store.service.d/a.conf"
     )
     for paths in ["", "m1"] {
       let run = try desk.run("assay verify --unit store \(paths)")

@@ -44,6 +44,28 @@ struct StoredFormTests {
   }
 
   @Test(arguments: [
+    "zip -q x.zip backup.db && cat x.zip", "zip -q - backup.db | cat",
+    "zip -q0 -fz- - backup.db | cat",
+  ])
+  func `a zip without the end of its directory is read, and never left to unzip`(maker: String)
+    throws
+  {
+    try requireProgram("zip")
+    #expect(
+      try shell("cp backup.db plain/x && (\(maker)) > whole && head -c -30 whole > stored/x").status
+        == 0
+    )
+    try expectSame(["verify"])
+    #expect(try !shell("\"$ASSAY\" verify stored/x").errors.contains("unzip"))
+    let cut = try shell("head -c 3000 whole > cut && \"$ASSAY\" verify cut")
+    #expect(
+      cut.status == 8 && cut.errors.contains("ends inside backup.db")
+        && !cut.errors.contains("unzip"),
+      "\(cut)"
+    )
+  }
+
+  @Test(arguments: [
     "tar -c etcd", "tar -cz -C etcd .", "tar -c -C etcd member", "zip -qr - etcd",
     "mkdir -p $LONG && mv etcd $LONG && tar -c --format=gnu $LONG/etcd",
     "mkdir -p $LONG && mv etcd $LONG && tar -c --format=pax $LONG/etcd",

@@ -41,7 +41,8 @@ struct DatabaseRecipeTests {
   @Test func `every problem of pages and rows has a recipe`() {
     let problems = Problem.catalogue.filter { [.bolt, .mvcc].contains($0.layer) }
     #expect(problems.count > 30)
-    #expect(Set(problems).subtracting(DatabaseRecipe.all.map(\.problem)) == [])
+    // No memory holds a file that is too long; `UnservedMemberTests` makes a sparse one.
+    #expect(Set(problems).subtracting(DatabaseRecipe.all.map(\.problem)) == [.fileTooLong])
   }
 
   @Test func `the sample directory is clean before it is damaged`() throws {

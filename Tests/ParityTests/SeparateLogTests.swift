@@ -103,9 +103,17 @@ struct SeparateLogTests {
     server.kill()
     let restore = "assay snap restore backup.db --data-dir m --in-place"
     let first = try folder.run(restore)
-    try #require(first.errors.contains("restore again with that option"), "\(first)")
+    try #require(
+      first.status == 16 && first.errors.contains("If etcd runs with --wal-dir"),
+      "\(first)"
+    )
+    let named = try folder.run(
+      restore + " --name default --initial-cluster default=http://localhost:2380"
+    )
+    try #require(named.status == 16, "\(named)")
+    try #require(try folder.run("ls m").output == "member\n")
     let second = try folder.run(restore + " --wal-dir wal")
-    #expect(second.status == 0 && !second.errors.contains("restore again"), "\(second)")
+    #expect(second.status == 0, "\(second)")
     #expect(try start("wal").keys() == ["saved"])
   }
 

@@ -64,6 +64,13 @@ struct DiskFileLockTests {
     #expect(set(F_WRLCK) == 0)
   }
 
+  @Test func `a directory has one lock at a time`() throws {
+    let lock = try disk.lockDirectory(scratch.path)
+    #expect(throws: FileError.locked(path: scratch.path)) { try disk.lockDirectory(scratch.path) }
+    lock.unlock()
+    try disk.lockDirectory(scratch.path).unlock()
+  }
+
   @Test func `only files that are there can be locked`() throws {
     let (none, directory) = (scratch("none"), scratch.path)
     #expect(throws: FileError.notFound(path: none)) { try disk.lock(none) }

@@ -22,7 +22,11 @@ struct `a truncated WAL` {
   func `a lone member keeps all that its files have, and names the rest`(valueByteCount: Int) throws
   {
     let life = try Life(memberCount: 1, valueByteCount)
-    let faults = Sweep.faults(in: Sweep.sample(life.cuts, count: 600)) { cut in
+    // A cut before the first election leaves no term that shows the next start.
+    let early = life.cuts.filter {
+      $0.segment == 0 && $0.byteCount < 300 && $0.isStarted && $0.database == .ahead
+    }
+    let faults = Sweep.faults(in: Sweep.sample(life.cuts, count: 600) + early) { cut in
       var (files, ledger) = (life.files(after: cut), life.ledger)
       var kept = Set(ledger.prefix(life.keptCount(after: cut)))
       // A server may refuse to start, and then changes nothing.

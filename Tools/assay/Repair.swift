@@ -4,6 +4,7 @@ internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
+internal import DataDirWriting
 internal import Environment
 internal import RemoteFiles
 internal import Unpacking
@@ -24,7 +25,7 @@ extension Command {
       --in-place exchanges `member` for a repaired one in one step, and keeps the old one beside
       it as `member.before-repair`; a WAL under --wal-dir likewise. If the disk has no room for
       a copy of the database, and the database does not change, both have the same file until
-      etcd writes to it.
+      etcd writes to it. If it is interrupted, run it again.
 
       A torn write is cut off the WAL. A damaged database goes back to the state before its
       last commit, or is written anew from the WAL. If the WAL is damaged where the database
@@ -138,9 +139,21 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   {
     throw UsageError("another host is only read; run this on \(shown(place.host)), or use --output")
   }
+  let assay = Assay(userFiles, progress: output.progress)
+  var finished: ReplacedMember?
+  if arguments.has(inPlace) {
+    let member = try assay.member(
+      among: given,
+      walDirectory: options.walDirectory,
+      arguments.deployment()
+    )
+    finished = try output.finishExchange(in: member.path)
+    options.walDirectory = options.walDirectory ?? finished?.log?.path
+  }
+
   let repair: PlannedRepair
   do throws(AssayError) {
-    repair = try Assay(userFiles, progress: output.progress).planRepair(given, options: options)
+    repair = try assay.planRepair(given, options: options)
   } catch {
     let ofMembers =
       error == .needsDirectory ? [peerURLs, alone, consistent, keep] + Option.moments : []
@@ -162,7 +175,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     isInPlace: arguments.has(inPlace),
     arguments,
     output
-  ).run()
+  ).run(hasFinished: finished != nil)
 }
 
 /// Says where a repair in place would write, if that is outside of the directory.

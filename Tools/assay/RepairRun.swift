@@ -47,7 +47,8 @@ struct RepairRun {
     isVerbose = arguments.has(.clauses)
   }
 
-  func run() throws -> ExitStatus {
+  /// Runs it; `hasFinished` tells whether this run has finished an interrupted one.
+  func run(hasFinished: Bool) throws -> ExitStatus {
     for source in repair.plan.sources {
       guard let reason = source.reason else { continue }
       output.remark("\(shown(source.path)): \(source.isUsed ? "" : "not used: ")\(reason)")
@@ -66,7 +67,8 @@ struct RepairRun {
         writer.endObject()
       }
     }
-    return repair.outcome == .sound ? .clean : written == nil ? .errorsFound : .repaired
+    if repair.outcome == .sound { return hasFinished ? .repaired : .clean }
+    return written == nil ? .errorsFound : .repaired
   }
 
   private func tell(_ line: String) { if !isJSON { output.line(line) } }
@@ -154,6 +156,29 @@ extension DataDirLayout {
       "also put \(shown(target + "/member/wal")) in place of \(shown(old)), or start etcd without "
         + "--wal-dir: the copy needs its own WAL"
     ]
+  }
+}
+
+extension Output {
+  /// Finishes the exchange that a killed run has left in a data directory.
+  ///
+  /// - Returns: Where everything is; nil if `member` has the files that it had before that run.
+  @discardableResult
+  func finishExchange(in path: String) throws -> ReplacedMember? {
+    guard RemotePath(path) == nil, !userFiles.isUnpacked(path),
+      try PendingExchange(in: path, on: userFiles) != nil
+    else { return nil }
+    guard let replaced = try PendingExchange.finish(in: path, on: userFiles) else {
+      remark(
+        "\(shown(path)): an interrupted run had not changed `member` yet; its new files are deleted"
+      )
+      return nil
+    }
+    remark(
+      "\(shown(path)): finished the exchange of an interrupted run; `member` has its new files"
+    )
+    replaced.lines.forEach(remark)
+    return replaced
   }
 }
 

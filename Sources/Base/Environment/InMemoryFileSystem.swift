@@ -89,9 +89,19 @@ package final class InMemoryFileSystem: WritableFileSystem {
   }
 
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {
+    try lock(path, mode) { tree throws(FileError) in try tree.findFile(path) }
+  }
+
+  package func lockDirectory(_ path: String) throws(FileError) -> any FileLock {
+    try lock(path, .exclusive) { tree throws(FileError) in try tree.find(path) }
+  }
+
+  private func lock(_ path: String, _ mode: LockMode, node: (InMemoryTree) throws(FileError) -> Int)
+    throws(FileError) -> any FileLock
+  {
     let token = try locked { tree throws(FileError) in
       try tree.inspect(.lock, path) { _ in }
-      return tree.locks.acquire(try tree.findFile(path), mode)
+      return tree.locks.acquire(try node(tree), mode)
     }
     guard let token else { throw .locked(path: path) }
     return InMemoryLock(token: token, system: self)

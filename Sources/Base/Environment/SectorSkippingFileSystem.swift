@@ -36,6 +36,8 @@ package final class SectorSkippingFileSystem: FileSystem {
 
   package func details(_ path: String) throws(FileError) -> FileDetails? { try base.details(path) }
 
+  package func realPath(_ path: String) throws(FileError) -> String { try base.realPath(path) }
+
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
     try base.lockHolders(of: path)
   }

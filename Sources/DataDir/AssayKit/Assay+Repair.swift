@@ -79,6 +79,14 @@ extension Assay {
     return try found.map { try Deployment($0, unit: unit, host: .current, on: fileSystem) }
   }
 
+  /// Returns the member that some paths and a deployment name, and its `--wal-dir`.
+  package func member(among paths: [String], walDirectory: String?, _ deployment: Deployment?)
+    throws -> (path: String, walDirectory: String?)
+  {
+    let member = try DeployedPaths(paths, walDirectory, deployment: deployment, self)
+    return (member.paths[0], member.walDirectory)
+  }
+
   /// Plans the repair of a path that needs no deployment.
   package func planRepair(
     of path: String,
@@ -109,7 +117,7 @@ extension Assay {
         )
       }
       for other in others { beginRemoteCheck(other) }
-      if let walDirectory, !mayLackLog { try requireLogDirectory(walDirectory) }
+      if let walDirectory, !mayLackLog { try requireLogDirectory(walDirectory, of: path) }
       // The other members may be serving, and must stand still from the plan to the last check.
       let view = FrozenFileSystem(fileSystem)
       var plan = try RepairPlanner(view, runner: ThreadRunner(), progress: progress)

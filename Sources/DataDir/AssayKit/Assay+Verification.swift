@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
 internal import Environment
+internal import Findings
 internal import Histories
 internal import RemoteFiles
 internal import Replay
@@ -115,7 +116,7 @@ extension Assay {
     func log(of position: Int) -> String? { position == 0 ? member.walDirectory : nil }
     if let log = log(of: 0), !member.isLogOfDeployment, paths.first.flatMap(RemotePath.init) == nil
     {
-      try requireLogDirectory(log)
+      try requireLogDirectory(log, of: member.paths[0])
     }
     for (position, path) in paths.enumerated() {
       beginRemoteCheck(path, walDirectory: log(of: position), replays: replays)
@@ -158,6 +159,9 @@ extension Assay {
       } catch let error as NotEtcd {
         let isEmpty = try isEmptyDirectory(path)
         if error.isSetAside { result.gaps.setAside.append(path) }
+        if error.isSetAside, try PendingExchange(in: path, on: fileSystem) != nil {
+          result.remarks.append("\(shown(path)): \(Problem.exchangeUnfinished.title)")
+        }
         if isEmpty || error.isSetAside, paths.count > 1 { result.gaps.empty.append(path) }
         try lookForDeletedDatabase(of: path, &result.gaps)
         let note =

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Deployments
 package import Environment
 internal import Findings
@@ -85,6 +86,8 @@ public struct Assay: Sendable {
   ) throws(AssayError) -> Verification {
     try cancelable {
       let deployment = try deployment(at: options.deployment, unit: options.unit)
+      var options = options
+      if let deployment { try options.limits.takeQuota(of: deployment) }
       let choice = try BackupChoice(paths, options, self)
       // These options are about the first path, so that must stay where it is.
       let isOrderFree = deployment == nil && options.walDirectory == nil
@@ -138,8 +141,12 @@ public struct Assay: Sendable {
   }
 
   /// Throws if the value of `--wal-dir` cannot be listed, because a typo would look like a lost WAL.
-  func requireLogDirectory(_ path: String) throws {
-    guard try fileSystem.exists(path) else { throw AssayError.lostDirectory(path) }
+  func requireLogDirectory(_ path: String, of member: String) throws {
+    guard try fileSystem.exists(path) else {
+      // An unfinished exchange has its own message.
+      if try PendingExchange(in: member, on: fileSystem) != nil { return }
+      throw AssayError.lostDirectory(path)
+    }
     _ = try fileSystem.list(path)
   }
 
@@ -165,6 +172,7 @@ public struct Assay: Sendable {
       )
     report.addUnreadableSectors(of: files)
     report.addDataSetAside(on: files)
+    report.addUnfinishedExchange(on: files)
     report.reclaimablePercent = try ReclaimableSpace.percent(
       of: report,
       on: files,

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import Deployments
 internal import Findings
 
 /// What an operator expects of a member or a backup, besides that it is sound.
@@ -25,8 +26,9 @@ public struct Limits: Sendable {
   public var forbidsAlarms = false
   /// Greatest size of a database, in percent of the quota.
   public var quotaPercentMax: Int?
-  /// The quota of the server; etcd's default is 2 GiB.
-  public var quotaByteCount = 2 << 30
+  /// The quota of the server; unless it is set, that of the deployment, or etcd's default of 2 GiB.
+  public var quotaByteCount = 2 << 30 { didSet { isQuotaGiven = true } }
+  private var isQuotaGiven = false
 
   /// How far the clock of a file server may be ahead.
   private static let clockSkewSecondsMax: Int64 = 600
@@ -40,6 +42,24 @@ public struct Limits: Sendable {
       ageSecondsMax != nil, keyDropPercentMax != nil, forbidsAlarms, quotaPercentMax != nil,
     ]
     return zip(Kind.allCases, areSet).filter(\.1).map(\.0)
+  }
+
+  /// Takes the quota of a deployment, unless one is set.
+  ///
+  /// - Throws: ``AssayError`` if a limit needs the quota, and the deployment does not show it.
+  mutating func takeQuota(of deployment: Deployment) throws(AssayError) {
+    guard quotaPercentMax != nil, !isQuotaGiven else { return }
+    let (name, text) = ("quota-backend-bytes", deployment["quota-backend-bytes"] ?? "0")
+    // Go reads a number with a leading zero as octal.
+    guard let count = Int(text), String(count) == text, !deployment.unresolved.contains(name),
+      deployment.doubt == nil || deployment.product != nil
+    else {
+      throw AssayError(
+        description: "\(shown(deployment.path)): its quota is not known; give --\(name)"
+      )
+    }
+    // As in etcd, 0 is the default, and a negative number is no quota.
+    if count != 0 { quotaByteCount = count < 0 ? .max : count }
   }
 
   /// Returns the limits that a path exceeds.

@@ -64,6 +64,26 @@ extension FileSystem {
 }
 
 extension TargetReport {
+  /// D12: warns if a killed run has left the note of an exchange.
+  package mutating func addUnfinishedExchange(on files: any FileSystem) {
+    guard kind == .dataDir else { return }
+    do throws(FileError) {
+      guard let pending = try PendingExchange(in: path, on: files) else { return }
+      let side = try pending.isInPlace(on: files) ? "new" : "old"
+      add([
+        Finding(
+          .exchangeUnfinished,
+          at: Place(file: "member"),
+          observed: "`member` has the \(side) files",
+          expected:
+            "no file \(DataDirLayout.exchangeNoteName) in it or in \(shown(pending.newPath))"
+        )
+      ])
+    } catch {
+      addUnproven("whether an exchange of `member` is unfinished: \(error.message) (D12)")
+    }
+  }
+
   /// D11: warns if the WAL starts at index 1, and a directory nearby has a higher applied index.
   package mutating func addDataSetAside(on files: any FileSystem) {
     guard let root = parts?.layout.rootPath, let wal = parts?.wal, wal.beginsWithoutDatabase,

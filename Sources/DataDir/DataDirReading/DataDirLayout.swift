@@ -18,6 +18,9 @@ package struct DataDirLayout: Equatable, Sendable {
     package init(path: String, name: String) { (self.path, self.name) = (path, name) }
   }
 
+  /// Name of the file in a new `member` that shows an unfinished exchange.
+  package static let exchangeNoteName = "assay-exchange.json"
+
   /// Path that is checked: the given one, or the only data directory or backup in it.
   package var path: String
   /// Kind of data at the path.

@@ -1,35 +1,7 @@
 internal import ByteCoding
+package import DataDirCheck
 package import DataDirReading
 package import Environment
-
-/// What an exchange of a member's files has left.
-package struct ReplacedMember: Equatable, Sendable {
-  /// A directory that was exchanged.
-  package struct Part: Equatable, Sendable {
-    /// Its path, behind any symbolic link.
-    package var path: String
-    /// Where the old one is.
-    package var oldPath: String
-    /// An unused path to which the undo command moves the new directory.
-    package var undonePath: String
-
-    fileprivate init(_ path: String, keptWith suffix: String, on fileSystem: any FileSystem)
-      throws(FileError)
-    {
-      (self.path, oldPath) = (path, try fileSystem.freeName(path + suffix))
-      undonePath = try fileSystem.freeName(path + ".undone")
-    }
-  }
-
-  /// The directory `member`.
-  package var member: Part
-  /// The log, if the server runs with `--wal-dir`.
-  package var log: Part?
-  /// New directories to which `wal` or `snap` now link, beside those that they linked to.
-  package var linkedPaths: [String]
-  /// Whether the old files stay as they are when a server runs on the new ones.
-  package var isOldKept = true
-}
 
 /// Puts new files in the place of a stopped member's, and keeps the old ones beside them.
 ///
@@ -38,41 +10,61 @@ package struct ReplacedMember: Equatable, Sendable {
 ///
 /// A supervisor may start etcd at any time, also after a crash in the middle. It then finds the old
 /// files, the new ones, or a file called `member` on which it does not start. One that has opened the
-/// old database and waits for its lock would get it with the new WAL, so the exchange is refused.
+/// old database and waits for its lock would get it with the new WAL, so the exchange is refused. So
+/// is one whose files have changed since they were read.
 package struct MemberExchange {
-  /// Path of `member`, behind any symbolic link.
-  package let member: String
   /// The new `member`; its `snap` and `wal` exist only if they are links.
   package var path: String { staged.path }
   /// The empty directory to which its `wal` links; nil if that is no link.
   package var logPath: String? { linked.first { $0.name == "wal" }?.output.path }
 
   private let fileSystem: any WritableFileSystem
+  private let layout: DataDirLayout
+  /// The files on which the new ones are based.
+  private let read: DirectoryState
+  private let locks: [any FileLock]
+  /// Path of `member`, behind any symbolic link.
+  private let member: String
   private let staged: StagedOutput
   private let linked: [(name: String, output: StagedOutput)]
   /// The log under `--wal-dir`, behind any symbolic link; nil if it is in `member`.
   private let outerLog: String?
   private let suffix: String
 
-  /// Prepares the new directories beside the old ones.
+  /// Locks the directory and its database, and prepares the new directories beside the old ones.
   ///
   /// - Parameters:
   ///   - layout: A data directory.
+  ///   - read: Its files as they were when the caller read them; nil if it has read none.
   ///   - suffix: What follows the names of the old directories, after a dot.
+  ///   - mode: The kind of lock on the database.
   ///   - fileSystem: Where they are.
-  /// - Throws: `FileError`.
+  /// - Throws: `FileError`, also if a server or another run of this code has a lock.
   package init(
     _ layout: DataDirLayout,
+    asRead read: DirectoryState? = nil,
     keptAs suffix: String,
+    lock mode: LockMode = .shared,
     on fileSystem: any WritableFileSystem
   ) throws(FileError) {
     guard layout.kind == .dataDir, let snap = layout.snap?.path, let wal = layout.wal?.path else {
       throw .failed(path: layout.path, operation: "replace", reason: "it is no data directory")
     }
     try Self.requireMovable(layout, on: fileSystem)
-    (self.fileSystem, self.suffix) = (fileSystem, "." + suffix)
+    (self.fileSystem, self.layout, self.suffix) = (fileSystem, layout, "." + suffix)
+    _ = try PendingExchange.finish(in: snap.parentDirectory, on: fileSystem)
     member = try fileSystem.realPath(snap.parentDirectory)
+    locks = [
+      try PendingExchange.lock(member, on: fileSystem),
+      try layout.lockDatabase(mode, on: fileSystem),
+    ].compactMap { $0 }
+    if let read { self.read = read } else { self.read = try DirectoryState(layout, on: fileSystem) }
     outerLog = wal == layout.defaultLogPath ? nil : try fileSystem.realPath(wal)
+    if let outerLog, outerLog.hasPrefix(member + "/"), outerLog != member + "/wal" {
+      let reason =
+        "it lies inside of `member`, which is replaced as a whole; write a copy elsewhere"
+      throw .failed(path: outerLog, operation: "replace", reason: reason)
+    }
     staged = try Self.stage(beside: member, on: fileSystem)
     var linked: [(name: String, output: StagedOutput)] = []
     for name in ["snap", "wal"] {
@@ -87,79 +79,82 @@ package struct MemberExchange {
     self.linked = linked
   }
 
+  /// Lets servers and other runs use the directory again.
+  package func unlock() { for lock in locks { lock.unlock() } }
+
   /// Checks the new files, and puts them in place.
   ///
   /// - Parameters:
-  ///   - owner: Whom they belong to.
+  ///   - file: An old file whose owner the new ones get; nil for the owner of `member`.
+  ///   - isOldKept: Whether the old files stay as they are when a server runs on the new ones.
+  ///   - label: What a later run that finishes the exchange is told of the new files.
   ///   - verify: Checks the new `member`; it has its log, or a link to it.
   /// - Returns: Where everything is.
   /// - Throws: What `verify` throws, and `FileError`.
   package func complete(
-    like owner: Ownership?,
+    likeFile file: String? = nil,
+    isOldKept: Bool = true,
+    label: String = "",
     verifying verify: (_ path: String) throws -> Void
   ) throws -> ReplacedMember {
+    try requireUnchanged()
+    let owner = try Ownership(replacing: member, file: file, on: fileSystem)
+    var pending = try pending(isOldKept: isOldKept)
+    pending.label = label
+    try pending.write(into: staged.path, on: fileSystem)
     try staged.complete(like: owner) { path in
       try verify(path)
-      try requireNoWaitingServer()
       for (name, output) in linked {
-        try output.complete(like: owner) { _ in }
         try fileSystem.remove(path + "/" + name)
-        if name != "wal" || outerLog == nil {
+        if pending.linkedPaths.contains(output.target) {
           try fileSystem.createLink(path + "/" + name, to: output.target)
         }
         try fileSystem.syncDirectory(path)
       }
     }
-    var result = ReplacedMember(
-      member: try .init(member, keptWith: suffix, on: fileSystem),
-      linkedPaths: linked.filter { $0.name != "wal" || outerLog == nil }.map(\.output.target)
-    )
-    try requireNoWaitingServer(leaving: [staged.target] + linked.map(\.output.target))
-    guard let outerLog, let newLog = linked.first(where: { $0.name == "wal" })?.output.target else {
-      try exchange(member, for: staged.target, keptAs: result.member.oldPath)
-      return result
+    do {
+      for (_, output) in linked { try output.complete(like: owner) { _ in } }
+      try requireUnchanged()
+    } catch {
+      try pending.discard(on: fileSystem)
+      throw error
     }
-    let log = try ReplacedMember.Part(outerLog, keptWith: suffix, on: fileSystem)
-    let stop = try fileSystem.freeName(member + ".stop")
-    try fileSystem.createFile(stop, Array(stopText(log, newLog: newLog).utf8))
-    try exchange(member, for: stop, keptAs: result.member.oldPath)
-    // An atomic exchange would give the old WAL the name of the new one for a moment.
-    try fileSystem.rename(outerLog, to: log.oldPath)
-    try fileSystem.rename(newLog, to: outerLog)
-    try fileSystem.syncDirectory(outerLog.parentDirectory)
-    try exchange(member, for: staged.target, keptAs: stop)
-    try fileSystem.remove(stop)
-    result.log = log
-    return result
+    return try pending.carryOut(on: fileSystem)
   }
 
+  /// Chooses the names for the old directories.
+  private func pending(isOldKept: Bool) throws(FileError) -> PendingExchange {
+    func part(_ path: String, new: String) throws(FileError) -> PendingExchange.Part {
+      PendingExchange.Part(path, new: new, old: try fileSystem.freeName(path + suffix))
+    }
+    var found = PendingExchange(try part(member, new: staged.target), isOldKept: isOldKept)
+    for (name, output) in linked {
+      if name == "wal", let outerLog {
+        found.log = try part(outerLog, new: output.target)
+      } else {
+        found.linkedPaths.append(output.target)
+      }
+    }
+    return found
+  }
+
+  /// Throws if a server has changed the old files, or is about to use them.
+  ///
   /// etcd opens the database, waits for its lock without a limit, and only then opens the WAL.
   ///
   /// > Source: `openBackend` in etcd's `server/etcdserver/backend.go`.
-  private func requireNoWaitingServer(leaving unused: [String] = []) throws(FileError) {
+  private func requireUnchanged() throws(FileError) {
+    func refusal(_ path: String, _ cause: String) -> FileError {
+      let advice = "the member is unchanged. Stop etcd and whatever restarts it, then try again"
+      return .failed(path: path, operation: "replace", reason: "\(cause); \(advice)")
+    }
     let path = member + "/snap/db"
-    guard try fileSystem.exists(path), let server = try fileSystem.otherWriters(of: path).first
-    else { return }
-    let reason =
-      "\(server.text) has opened it meanwhile; the member is unchanged. Stop etcd and whatever "
-      + "restarts it, then try again"
-      + (unused.isEmpty ? "" : "; you can delete \(listed(unused.map(shown)))")
-    throw .failed(path: path, operation: "replace", reason: reason)
-  }
-
-  private func stopText(_ log: ReplacedMember.Part, newLog: String) -> String {
-    func text(_ words: String...) -> String { ShellCommand(words).text }
-    return """
-      # assay was interrupted while it exchanged `member` and the WAL. This file keeps etcd from
-      # starting on a mix of both. To finish, stop whatever starts etcd, and run this file with sh.
-      set -e
-      if \(text("test", "-e", newLog)); then
-        \(text("test", "!", "-e", log.path)) || \(text("mv", "-T", log.path, log.oldPath))
-        \(text("mv", "-T", newLog, log.path))
-      fi
-      \(text("rm", member)) && \(text("mv", "-T", staged.target, member))
-
-      """
+    if try fileSystem.exists(path), let server = try fileSystem.otherWriters(of: path).first {
+      throw refusal(path, "\(server.text) has opened it meanwhile")
+    }
+    if let name = try DirectoryState(layout, on: fileSystem).changedNames(since: read).first {
+      throw refusal(layout.path, "another program has written \(shown(name)) since it was read")
+    }
   }
 
   /// Throws if the files of a member cannot be exchanged, because a part of them is a mount point.
@@ -194,22 +189,6 @@ package struct MemberExchange {
     return try StagedOutput(directory: try fileSystem.freeName(path + ".new"), on: fileSystem)
   }
 
-  /// Puts something in the place of a directory, atomically if the file system can.
-  ///
-  /// If it cannot, a crash between two renames leaves both under their other names.
-  private func exchange(_ path: String, for new: String, keptAs old: String) throws(FileError) {
-    let folder = path.parentDirectory
-    do {
-      try fileSystem.exchange(new, with: path)
-    } catch {
-      try fileSystem.rename(path, to: old)
-      try fileSystem.rename(new, to: path)
-      return try fileSystem.syncDirectory(folder)
-    }
-    try fileSystem.syncDirectory(folder)
-    try fileSystem.rename(new, to: old)
-    try fileSystem.syncDirectory(folder)
-  }
 }
 
 extension MemberExchange {
@@ -218,23 +197,24 @@ extension MemberExchange {
   /// On an empty data directory, etcd with its old flags may found a new cluster. On this one it
   /// does not start: it opens the database before it creates a log.
   ///
+  /// - Parameters:
+  ///   - layout: A data directory.
+  ///   - read: Its files as they were when the caller read them; nil if it has read none.
+  ///   - fileSystem: Where they are.
   /// - Returns: Where everything is.
   /// - Throws: `FileError`, also if a server has the database open.
   package static func setAside(
     _ layout: DataDirLayout,
+    asRead read: DirectoryState? = nil,
     on fileSystem: any WritableFileSystem
   ) throws -> ReplacedMember {
-    let lock = try layout.lockDatabase(on: fileSystem)
-    defer { lock?.unlock() }
-    let exchange = try MemberExchange(layout, keptAs: "old", on: fileSystem)
+    let exchange = try MemberExchange(layout, asRead: read, keptAs: "old", on: fileSystem)
+    defer { exchange.unlock() }
     for name in ["/snap", "/snap/db"] where try !fileSystem.exists(exchange.path + name) {
       try fileSystem.createDirectory(exchange.path + name)
     }
-    return try exchange.complete(like: try exchange.ownership()) { _ in }
+    return try exchange.complete { _ in }
   }
-
-  /// The owner of the old `member`, with etcd's permissions.
-  func ownership() throws(FileError) -> Ownership? { try Ownership(inside: member, on: fileSystem) }
 }
 
 extension DataDirLayout {

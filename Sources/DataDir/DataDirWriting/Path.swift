@@ -1,21 +1,12 @@
+internal import DataDirReading
 package import Environment
 
-extension String {
-  /// The path without slashes at its end.
-  package var trimmingSlashes: String {
-    var path = self
-    while path.count > 1, path.last == "/" { path.removeLast() }
-    return path
-  }
-
-  /// The path without its last component.
-  package var parentDirectory: String {
-    guard let slash = lastIndex(of: "/") else { return "." }
-    return slash == startIndex ? "/" : String(self[..<slash])
-  }
-}
-
 extension FileSystem {
+  /// Whether a directory exists at a path.
+  func isDirectory(_ path: String) throws(FileError) -> Bool {
+    try exists(path) ? status(path).kind == .directory : false
+  }
+
   /// Returns a path, or the first one with a number after it at which nothing exists.
   package func freeName(_ path: String) throws(FileError) -> String {
     var (name, number) = (path, 1)
@@ -28,6 +19,20 @@ extension FileSystem {
 }
 
 extension WritableFileSystem {
+  /// Removes whatever is at a path, with all that is in it; follows no symbolic link.
+  func removeTree(_ path: String, depthMax: Int = 4096) throws(FileError) {
+    do throws(FileError) {
+      try remove(path)
+    } catch {
+      if case .notFound = error { return }
+      guard depthMax > 0 else { throw error }
+      for entry in try list(path) {
+        try removeTree(path + "/" + entry.name, depthMax: depthMax - 1)
+      }
+      try remove(path)
+    }
+  }
+
   /// Throws if a file to write lies inside a directory that is only read, however both are spelled.
   package func require(_ target: String, outside sources: [String]) throws(FileError) {
     let target = target.trimmingSlashes

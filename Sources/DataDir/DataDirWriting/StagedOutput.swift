@@ -1,3 +1,4 @@
+internal import DataDirReading
 package import Environment
 
 /// A file or directory that gets its name only when it is written, durable and verified.
@@ -7,9 +8,9 @@ package import Environment
 ///     TARGET.assay-partial/assay.lock
 ///     TARGET.assay-partial/output
 ///
-/// The folder goes when this object does, also after an error. One that a crash has left is known by
-/// its free lock, and the next run removes it. Anything else with that name is never touched.
-package final class StagedOutput: Sendable {
+/// The folder goes when the output is complete, or with this object. One that a crash has left is
+/// empty or has a free lock, and the next run removes it. Anything else with that name is never touched.
+package final class StagedOutput {
   /// Part of the name of a folder with output that is not complete.
   package static let partialSuffix = ".assay-partial"
 
@@ -18,7 +19,8 @@ package final class StagedOutput: Sendable {
   /// The name of the complete output.
   package let target: String
   private let fileSystem: any WritableFileSystem
-  private let lock: any FileLock
+  /// The lock in the folder; nil once that is emptied.
+  private var lock: (any FileLock)?
 
   /// Prepares a file; the caller creates it at ``path``.
   ///
@@ -50,11 +52,16 @@ package final class StagedOutput: Sendable {
     try fileSystem.createDirectory(path)
   }
 
-  deinit {
-    // If this fails, the next run removes the folder.
-    _ = Result { () throws(FileError) in try Self.removeFolder(path.parentDirectory, on: fileSystem)
+  deinit { removeFolder() }
+
+  /// Removes the folder; if that fails, the next run does it.
+  private func removeFolder() {
+    let folder = path.parentDirectory
+    _ = Result { () throws(FileError) in
+      // On NFS and FUSE, a deleted file keeps a hidden name in its folder until it is closed.
+      try Self.empty(folder, closing: lock.take(), on: fileSystem)
+      try fileSystem.remove(folder)
     }
-    lock.unlock()
   }
 
   /// Makes all names durable, checks the output, and gives it its name.
@@ -81,7 +88,17 @@ package final class StagedOutput: Sendable {
       try fileSystem.rename(path, to: target)
     }
     try fileSystem.syncDirectory(target.parentDirectory)
+    removeFolder()
     return isGiven
+  }
+
+  /// Deletes a complete output, which loses its name in one step; does nothing if there is none.
+  static func withdraw(_ target: String, on fileSystem: any WritableFileSystem) throws(FileError) {
+    let (folder, lock) = try claimFolder(for: target, on: fileSystem)
+    if try fileSystem.exists(target) { try fileSystem.rename(target, to: folder + "/output") }
+    try fileSystem.syncDirectory(target.parentDirectory)
+    try empty(folder, closing: consume lock, on: fileSystem)
+    try fileSystem.remove(folder)
   }
 
   /// Gives a file its name as a second one; returns false if the file system cannot.
@@ -103,10 +120,12 @@ package final class StagedOutput: Sendable {
       let folder = target + partialSuffix + (number == 1 ? "" : "-\(number)")
       do throws(FileError) {
         if try fileSystem.exists(folder + "/assay.lock") {
-          let lock = try fileSystem.lock(folder + "/assay.lock")
-          defer { lock.unlock() }
-          try removeFolder(folder, on: fileSystem)
+          try empty(folder, closing: try fileSystem.lock(folder + "/assay.lock"), on: fileSystem)
         }
+        if try fileSystem.exists(folder), try fileSystem.list(folder).isEmpty {
+          try fileSystem.remove(folder)
+        }
+
       } catch {
         // Another run has it, or it is not ours.
         continue
@@ -123,25 +142,18 @@ package final class StagedOutput: Sendable {
     throw .alreadyExists(path: target + partialSuffix)
   }
 
-  /// Removes the output, then the lock, then the folder; it follows no symbolic link.
-  private static func removeFolder(_ folder: String, on fileSystem: any WritableFileSystem)
-    throws(FileError)
-  {
-    func remove(_ path: String, depth: Int) throws(FileError) {
-      do throws(FileError) {
-        try fileSystem.remove(path)
-      } catch {
-        if case .notFound = error { return }
-        guard depth > 0 else { throw error }
-        for entry in try fileSystem.list(path) {
-          try remove(path + "/" + entry.name, depth: depth - 1)
-        }
-        try fileSystem.remove(path)
-      }
+  /// Removes all in a folder, the file of its lock last; does nothing without that lock.
+  private static func empty(
+    _ folder: String,
+    closing lock: consuming (any FileLock)?,
+    on fileSystem: any WritableFileSystem
+  ) throws(FileError) {
+    guard let lock else { return }
+    defer { lock.unlock() }
+    for name in try fileSystem.list(folder).map(\.name) where name != "assay.lock" {
+      try fileSystem.removeTree(folder + "/" + name)
     }
-    try remove(folder + "/output", depth: 4096)
-    try remove(folder + "/assay.lock", depth: 0)
-    try remove(folder, depth: 0)
+    try fileSystem.remove(folder + "/assay.lock")
   }
 
   /// Sets owners, and makes all names durable; returns whether the owners are those of the model.
@@ -165,7 +177,10 @@ package final class StagedOutput: Sendable {
   }
 
   /// Returns whether the path now belongs to the owner; its permissions are set in any case.
-  private func give(_ path: String, to details: FileDetails) throws(FileError) -> Bool {
+  private func give(_ path: String, to rights: Ownership.Rights) throws(FileError) -> Bool {
+    let details = rights.details
+    // The permissions come last: they limit what an ACL grants.
+    if let model = rights.model { try fileSystem.copyAttributes(of: model, to: path) }
     do {
       try fileSystem.setOwnership(of: path, to: details)
       return true
@@ -175,32 +190,5 @@ package final class StagedOutput: Sendable {
       try fileSystem.setOwnership(of: path, to: own)
       return false
     }
-  }
-}
-
-/// Owner, group and permissions of a data directory and of the files in it.
-package struct Ownership: Sendable {
-  /// Those of directories.
-  package var directory: FileDetails
-  /// Those of files.
-  package var file: FileDetails
-
-  /// Reads them from a directory and one of its files; nil if the file system has none.
-  package init?(
-    directory: String,
-    file: String,
-    on fileSystem: any FileSystem
-  ) throws(FileError) {
-    guard let directory = try fileSystem.details(directory),
-      let file = try fileSystem.details(file)
-    else { return nil }
-    self.directory = directory
-    self.file = file
-  }
-
-  /// Takes the owner of a directory, with the permissions that etcd gives; nil if there is none.
-  init?(inside path: String, on fileSystem: any FileSystem) throws(FileError) {
-    try self.init(directory: path, file: path, on: fileSystem)
-    (directory.permissions, file.permissions) = (0o700, 0o600)
   }
 }

@@ -30,6 +30,7 @@ extension LogFacts {
     end = isUnreadable ? .cut : report.logEnd ?? .cut
     isTruncated = report.logEnd?.isTruncated == true
     lastState = wal.hardState
+    compactions = wal.compactions
     lastHoles = log.lastHoles
     untested = log.untested
 

@@ -80,7 +80,7 @@ package struct Damage: Equatable, Sendable {
   package var isOfOtherKind = false
   /// Whether only one bit of its header is set, as if that had flipped in the preallocated zeros.
   package var hasOneBit = false
-  /// Where the frame ends by its header, and by the length of its data; one fault spares one.
+  /// The end of the frame by its header, and by the length of its data; a single fault leaves one right.
   package var claimedEnds: [Int] = []
 
   /// Returns how many entries the skipped bytes can have held; nil if only their size tells.

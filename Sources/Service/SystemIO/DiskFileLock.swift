@@ -11,13 +11,16 @@ internal import Glibc
 final class DiskFileLock: FileLock {
   private let descriptor: Descriptor
 
-  /// Locks an open file without waiting.
-  init(_ descriptor: Descriptor, path: String, _ mode: LockMode) throws(FileError) {
+  /// Locks an open file without waiting; a directory can have only the first kind of lock.
+  init(_ descriptor: Descriptor, path: String, _ mode: LockMode, isDirectory: Bool = false)
+    throws(FileError)
+  {
     self.descriptor = descriptor
     let operation = mode == .exclusive ? LOCK_EX : LOCK_SH
     let outcome = retryingInterrupts { flock(descriptor.number, operation | LOCK_NB) }
     if case .failure(let error) = outcome, error.code == EWOULDBLOCK { throw .locked(path: path) }
     _ = try outcome.orThrow(path, "lock")
+    if isDirectory { return }
     switch lockDescription(mode == .exclusive ? F_WRLCK : F_RDLCK) {
     case .success: return
     case .failure(let error) where [EAGAIN, EACCES].contains(error.code):

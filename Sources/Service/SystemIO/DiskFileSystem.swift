@@ -167,6 +167,15 @@ package struct DiskFileSystem: WritableFileSystem {
     return try DiskFileLock(descriptor, path: path, mode)
   }
 
+  package func lockDirectory(_ path: String) throws(FileError) -> any FileLock {
+    let descriptor = try Descriptor.open(path, O_RDONLY | O_DIRECTORY).orThrow(path, "open")
+    return try DiskFileLock(descriptor, path: path, .exclusive, isDirectory: true)
+  }
+
+  package func copyAttributes(of source: String, to target: String) throws(FileError) {
+    try ExtendedAttributes(of: source).give(to: target)
+  }
+
   /// `RENAME_EXCHANGE`, which the C headers do not expose by default.
   private var exchangeFlag: UInt32 { 1 << 1 }
 

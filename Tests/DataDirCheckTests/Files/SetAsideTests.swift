@@ -30,4 +30,18 @@ struct SetAsideTests {
     report.addDataSetAside(on: disk)
     #expect(report.findings.map(\.problem) == (isReported ? [.dataSetAside] : []))
   }
+
+  @Test(arguments: [("member", true), ("member.new", true), ("member.undone", false)])
+  func `the note of an exchange is reported while it is in member or beside it`(
+    name: String,
+    isReported: Bool
+  ) throws {
+    let disk = InMemoryFileSystem()
+    for (path, bytes) in MemberImage().files() { disk.set("d/" + path, bytes) }
+    let note = #"{"member": {"path": "/elsewhere/member", "new": ".new", "old": ".old"}}"#
+    disk.set("d/\(name)/assay-exchange.json", Array(note.utf8))
+    var report = try Verifier(disk, runner: SerialRunner()).verify("d")
+    report.addUnfinishedExchange(on: disk)
+    #expect(report.findings.map(\.problem) == (isReported ? [.exchangeUnfinished] : []))
+  }
 }

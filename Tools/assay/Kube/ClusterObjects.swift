@@ -57,8 +57,11 @@ final class ObjectReader {
   func object(_ value: [UInt8], of key: [UInt8]) -> JSONValue? {
     guard let plain = plain(value, of: key) else { return nil }
     do throws(ObjectError) {
-      switch try StoredObject(decoding: plain.rawSpan) {
-      case .object(let object): return object
+      var fault: ObjectError?
+      switch try StoredObject(decoding: plain.rawSpan, fault: &fault) {
+      case .object(let object):
+        if let fault { fail(key, fault.message) }
+        return object
       case .encrypted("kms"): fail(key, "encrypted by a KMS plugin, whose keys no file has")
       case .encrypted(let provider): fail(key, "encrypted by \(provider); give --encryption-config")
       case .other: fail(key, "not a Kubernetes object")
@@ -68,6 +71,9 @@ final class ObjectReader {
     }
     return nil
   }
+
+  /// Whether a value has been reported as one that cannot be read.
+  func hasFailed(_ key: [UInt8]) -> Bool { named.contains(key) }
 
   /// Says that some objects are left out, because their keys do not fit the prefix.
   func leaveOut(_ keys: [[UInt8]], prefix: [UInt8]) {
@@ -128,6 +134,15 @@ struct ClusterObjects {
   /// Reads an object; nil if it cannot be read, which is reported.
   func object(_ entry: ObjectCatalog.Entry) throws -> JSONValue? {
     reader.object(try catalog.value(of: entry), of: keys.keys[entry.position].bytes)
+  }
+
+  /// Reads an object for a list, which has its name even if no key to decrypt it is at hand.
+  func listedObject(_ entry: ObjectCatalog.Entry) throws -> JSONValue? {
+    let key = keys.keys[entry.position].bytes
+    guard let plain = reader.plain(try catalog.value(of: entry), of: key),
+      StoredObject.provider(of: plain.rawSpan) == nil
+    else { return nil }
+    return reader.object(plain, of: key)
   }
 
   /// The exit status: errors were found if rows or objects could not be read.

@@ -7,7 +7,8 @@ extension Command {
     "lists the objects of a cluster by namespace, kind and name",
     discussion: """
       The last line says when the cluster stopped or the backup was made, as the last renewal
-      of a Lease object tells. AGE is the age at that time.
+      of a Lease object tells. AGE is the age at that time. An object that does not decode is
+      named on stderr, and the status is 4.
 
       With --redact, digests stand in the place of namespaces and names. A name has the same
       digest in all members, and whoever guesses a name can confirm it by its digest.

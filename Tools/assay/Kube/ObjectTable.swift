@@ -14,6 +14,8 @@ struct ObjectTable {
     var age: String
     /// Provider that encrypted the object; nil if it is not encrypted.
     var provider: String?
+    /// Whether it does not decode, or cannot be decrypted with the keys that were given.
+    var isUnreadable: Bool
     /// The cells of ``wideColumns``; they are empty unless they were asked for.
     var details: [String]
   }
@@ -43,10 +45,11 @@ struct ObjectTable {
     }
     let age = try ObjectAge(in: cluster.catalog) { cluster.keys.keys[$0].modified.main }
     rows = try entries.map { entry in
-      let stored = try cluster.catalog.value(of: entry)
-      let value =
-        cluster.reader.plain(stored, of: cluster.keys.keys[entry.position].bytes) ?? stored
-      let object = isWide ? try cluster.object(entry) : nil
+      let (key, stored) = (
+        cluster.keys.keys[entry.position].bytes, try cluster.catalog.value(of: entry)
+      )
+      let value = cluster.reader.plain(stored, of: key) ?? stored
+      let object = try isWide ? cluster.object(entry) : cluster.listedObject(entry)
       let created = StoredObject.creationTimestamp(in: value.rawSpan)
       let kind = cluster.catalog.kind(of: entry)
       return Row(
@@ -57,8 +60,9 @@ struct ObjectTable {
         created: created,
         age: age.text(since: created),
         provider: StoredObject.provider(of: stored.rawSpan),
+        isUnreadable: cluster.reader.hasFailed(key),
         details: Self.wideColumns.map { column in
-          shown(object.flatMap { column.template?.text(of: $0) } ?? "")
+          shown(object.flatMap { isWide ? column.template?.text(of: $0) : nil } ?? "")
         }
       )
     }
@@ -80,14 +84,15 @@ struct ObjectTable {
       rows.contains { !$0.details[place].isEmpty }
     }
     columns += wide.map { .left(Self.wideColumns[$0].name) }
-    let isEncrypted = rows.contains { $0.provider != nil }
-    if isEncrypted { columns.append(.left("NOTE")) }
+    let hasNotes = rows.contains { $0.provider != nil || $0.isUnreadable }
+    if hasNotes { columns.append(.left("NOTE")) }
     var table = TextTable(columns)
     for row in rows {
-      let note = row.provider.map { "encrypted by \($0)" } ?? ""
+      let note =
+        row.provider.map { "encrypted by \($0)" } ?? (row.isUnreadable ? "does not decode" : "")
       table.append(
         [row.namespace] + (hasKinds ? [row.kind] : []) + [row.name, row.age]
-          + wide.map { row.details[$0] } + (isEncrypted ? [note] : [])
+          + wide.map { row.details[$0] } + (hasNotes ? [note] : [])
       )
     }
     for (position, line) in table.lines.enumerated() where hasRule || position != 1 {
@@ -107,6 +112,7 @@ struct ObjectTable {
         writer.field("name", row.name)
         writer.field("created", row.created)
         writer.field("encryptedBy", row.provider)
+        if row.isUnreadable { writer.field("unreadable", true) }
       }
       writer.endObject()
     }

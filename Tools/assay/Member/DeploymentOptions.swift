@@ -63,7 +63,7 @@ extension Deployment {
       {
         stem = String(stopped.dropLast(".stopped".count))
       }
-      let old = try TextFile.replace(path, by: Array(text.utf8), beside: stem, on: host.files)
+      let old = try TextFile.replace(path, by: text.systemBytes, beside: stem, on: host.files)
       host.tell("changed \(shown(path)); the old file is \(shown(old))")
     }
   }

@@ -170,15 +170,16 @@ extension DataDirLayout {
 }
 
 private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  let finished = try output.finishExchange(in: arguments.one(directory))
   let layout = try DataDirLayout(
     arguments.one(directory),
-    walDirectory: arguments.text(.logDirectory),
+    walDirectory: arguments.text(.logDirectory) ?? finished?.log?.path,
     on: userFiles
   )
   if arguments.has(lastEntry), layout.rootPath == nil {
     throw UsageError("--last-entry needs a data directory with `member` in it")
   }
-  let root = layout.rootPath ?? layout.path
+  let (root, read) = (layout.rootPath ?? layout.path, try DirectoryState(layout, on: userFiles))
   let files = MemberDirectory(root: root, log: layout.outerLogPath, files: userFiles)
   if let expected = try arguments.integer(lastEntry),
     let last = try files.report(progress: output.progress)?.parts?.wal?.lastValidIndex, last > 0,
@@ -190,7 +191,11 @@ private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> 
     )
     return .errorsFound
   }
-  for line in try MemberExchange.setAside(layout, on: userFiles).lines { output.line(line) }
+  if try finished == nil || !files.isSetAside() {
+    for line in try MemberExchange.setAside(layout, asRead: read, on: userFiles).lines {
+      output.line(line)
+    }
+  }
   let allow: ShellCommand = ["rmdir", layout.lockedDatabase?.path ?? ""]
   output.line("etcd does not start here until you allow it: \(allow.text)")
   return .clean
@@ -218,7 +223,9 @@ private func flags(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
     }
     return .clean
   }
-  if texts.isEmpty { output.write(try userFiles.text(of: deployment.file, byteCountMax: .max)) }
+  if texts.isEmpty {
+    output.write(try userFiles.settings(in: deployment.file, byteCountMax: .max).systemBytes)
+  }
   for (changed, text) in texts {
     if changed != path { output.remark("this is \(shown(changed)):") }
     output.write(text)

@@ -41,7 +41,9 @@ struct MemberDirectory {
   func layout() throws -> DataDirLayout? {
     guard try files.exists(root + "/member") else { return nil }
     guard try files.status(root + "/member").kind == .directory else {
-      throw Refusal(reason: "\(shown(root))/member is a file; read it, and do what it says")
+      throw Refusal(
+        reason: "\(shown(root))/member is a file, as in an unfinished exchange; --yes finishes that"
+      )
     }
     return try DataDirLayout(root, walDirectory: log, on: files)
   }

@@ -76,6 +76,7 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   guard let root = given ?? deployment?.dataDirectory?.trimmingSlashes else {
     throw UsageError("name DIR, or a --deployment that shows where it is")
   }
+  if arguments.has(yes) { try output.finishExchange(in: root) }
   let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]
   for path in [root, log].compactMap({ $0 }) where try !userFiles.exists(path) {
     throw AssayError.lostDirectory(path)
@@ -143,7 +144,7 @@ private func connection(_ arguments: ParsedArguments, _ deployment: Deployment?)
   for option in Option.connection where !arguments.has(option) && option.name != "timeout" {
     let value = variable(of: option) ?? deployment?.certificates.first { $0.0 == option.name }?.1
     guard let value else { continue }
-    if option.placeholder != nil || ["1", "t", "true"].contains(value.lowercased()) {
+    if option.placeholder != nil || Bool(goText: value) == true {
       connection.append(value, to: option)
     }
   }

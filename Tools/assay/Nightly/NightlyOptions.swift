@@ -42,7 +42,7 @@ extension Option {
   fileprivate static let quota = number(
     "quota-backend-bytes",
     "N",
-    "the quota, as etcd has it (default: 2 GiB)"
+    "the quota (default: that of the deployment, or 2 GiB)"
   )
 }
 
@@ -63,7 +63,9 @@ extension ParsedArguments {
     limits.forbidsAlarms = has(.failOnAlarm)
     limits.quotaPercentMax = try integer(.quotaUseMax, in: 1...100)
     // For etcd, 0 stands for the default.
-    if let quota = try integer(.quota), quota > 0 { limits.quotaByteCount = quota }
+    if let quota = try integer(.quota) {
+      limits.quotaByteCount = quota > 0 ? quota : limits.quotaByteCount
+    }
     return limits
   }
 }

@@ -33,19 +33,23 @@ extension Output {
     }
   }
 
-  /// Warns if only a member's `db` file was given, and the WAL beside it has later writes.
-  func describeUnusedLog(beside layout: DataDirLayout, after index: UInt64? = nil) {
-    do {
-      guard let (path, entries) = try layout.unusedEntries(on: userFiles),
-        entries.upperBound > index ?? 0
-      else { return }
-      line(
-        "this database lacks the writes of \(DataLoss.text(ofEntries: entries)), which the WAL of "
-          + "\(shown(path)) has; name that directory to restore them, too"
-      )
-    } catch {
-      line("this database may lack writes: the WAL beside it cannot be read: \(message(of: error))")
-    }
+  /// Says what a restore in place has done, and when etcd may start.
+  func describe(
+    _ restore: MemberRestore<ThreadRunner>,
+    _ summary: BackupSummary,
+    of member: MemberRecord,
+    in directory: String,
+    _ replaced: ReplacedMember
+  ) {
+    describeEntries(summary)
+    let others = restore.cluster.members.filter { $0.id != member.id }.map { shown($0.name) }
+      .sorted()
+    line(
+      "restored \(directory) in place at revision \(summary.revision); "
+        + (others.isEmpty ? "" : "stop and restore \(listed(others)) from the same file, then ")
+        + "start etcd as before"
+    )
+    for text in replaced.lines { line(text) }
   }
 
   /// Warns about alarms that are still on.

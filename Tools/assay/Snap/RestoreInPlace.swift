@@ -23,16 +23,8 @@ extension Output {
     return true
   }
 
-  /// Warns if the restore turns auth off, drops users or v2 keys, or may leave an old WAL in place.
+  /// Warns if the restore turns auth off, or drops users or v2 keys.
   func describeLosses(of member: DataDirLayout, replacedBy source: CheckedDatabase) throws {
-    if member.outerLogPath == nil, let log = member.defaultLogPath, try !userFiles.exists(log),
-      let database = member.database?.path, try userFiles.exists(database)
-    {
-      remark(
-        "\(shown(member.path)) has no WAL. If etcd runs with --wal-dir, restore again with that "
-          + "option before you start it: etcd would apply its old WAL to the restored database"
-      )
-    }
     do {
       if let keys = try v2Keys(in: member, self) {
         remark("the restore drops \(keys) that \(shown(member.path)) has")

@@ -29,7 +29,9 @@ extension Command {
       snapshot restore`. Repeat that for each member, with the same PATH and cluster.
 
       With --in-place, the new files take the place of those in --data-dir and --wal-dir, which
-      stay beside them. Owner and symbolic links are kept, and DIR can be a mount point.
+      stay beside them. Owner and symbolic links are kept, and DIR can be a mount point. The
+      member keeps its name and its peers, unless options give others; if its files do not show
+      them, nothing is written. --deployment gives the name and both directories.
 
       --revision, --index, --before-delete and --source are those of `assay snap backup`.
 
@@ -41,6 +43,7 @@ extension Command {
     options: [
       wholeCluster, outputDirectory, dataDirectory, memberName, initialCluster, token, peerURLs,
       walDirectory, inPlace, skipHashCheck, acceptLoss, bumpRevision, markCompacted, .noBump,
+      .deployment, .unit,
     ] + Option.moments + [.source] + Option.hosts,
     examples: [
       Example(
@@ -117,8 +120,13 @@ private struct RestorePlan {
   var target: String?
   /// How far to raise the revision; nil to keep it.
   var revisionBump: Int64?
+  /// The member whose files are replaced; nil without `--in-place`.
+  var old: OverwrittenMember?
+  /// All that decides the result, by which a run knows the work of an interrupted one.
+  var label = ""
 
-  init(_ arguments: ParsedArguments) throws {
+  init(_ arguments: ParsedArguments, _ output: Output) throws {
+
     if arguments.has(bumpRevision) != arguments.has(markCompacted) {
       throw UsageError("--bump-revision and --mark-compacted need each other")
     }
@@ -129,20 +137,40 @@ private struct RestorePlan {
     if arguments.has(inPlace), !arguments.has(.noBump) {
       revisionBump = revisionBump ?? MemberCommands.revisionBump
     }
-    if arguments.has(inPlace), !arguments.has(dataDirectory) {
-      throw UsageError("--in-place needs --data-dir")
+    let isDeployed = arguments.has(.deployment) || arguments.has(.unit)
+    if arguments.has(inPlace), !arguments.has(dataDirectory), !isDeployed {
+      throw UsageError("--in-place needs --data-dir or --deployment")
+    }
+    if isDeployed, !arguments.has(inPlace) {
+      throw UsageError("--deployment and --unit need --in-place")
     }
     guard let all = arguments.text(wholeCluster) else {
       if arguments.has(outputDirectory), !arguments.has(dataDirectory) {
         throw UsageError("--output needs --cluster; for one member, give --data-dir")
       }
-      let own = arguments.text(memberName) ?? "default"
-      let list = arguments.text(initialCluster) ?? "\(own)=http://localhost:2380"
-      founders = try Self.founders(list, arguments, initialCluster)
+      var (name, list) = (arguments.text(memberName), arguments.text(initialCluster))
+      if arguments.has(inPlace) {
+        let old = try OverwrittenMember(
+          arguments.text(dataDirectory),
+          walDirectory: arguments.text(walDirectory),
+          try arguments.deployment(),
+          output
+        )
+        (name, list) = try old.place(name: name, list: list, backup: arguments.one(.databasePath))
+        self.old = old
+      }
+      let own = name ?? "default"
+      founders = try Self.founders(
+        list ?? "\(own)=http://localhost:2380",
+        arguments,
+        initialCluster
+      )
       member = try Self.member(own, of: founders, peerURLs: arguments.text(peerURLs))
-      target = arguments.text(dataDirectory)
+      target = old?.path ?? arguments.text(dataDirectory)
+      try old?.requireUnforced(among: founders)
       return
     }
+
     let single = [dataDirectory, memberName, initialCluster, peerURLs, walDirectory, inPlace]
     if let other = single.first(where: arguments.has) {
       throw UsageError("--cluster and --\(other.name) cannot be used together")
@@ -188,17 +216,31 @@ private struct RestorePlan {
 }
 
 private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let plan = try RestorePlan(arguments)
+  var plan = try RestorePlan(arguments, output)
   let path = arguments.one(.databasePath)
+  if let old = plan.old {
+    let isFile = try userFiles.status(path).kind == .file
+    let source =
+      "\(try userFiles.realPath(path)) \(isFile ? try userFiles.details(path)?.modified ?? 0 : 0)"
+    plan.label =
+      "restore of \(source) at \(try arguments.moment()) with \(arguments.texts(.source)) as "
+      + "\(plan.member?.id ?? 0) of \(plan.founders.id), bumped by \(plan.revisionBump ?? 0)"
+    if old.finished?.label == plan.label {
+      output.line(
+        "restored \(old.path) in place; start etcd as before, once all members are restored"
+      )
+      return .clean
+    }
+  }
   if !arguments.has(inPlace) {
     let outputs = [dataDirectory, walDirectory].flatMap(arguments.texts)
     try Command.snapRestore.keepOutsideSources(outputs, arguments)
   }
   guard arguments.namesHistory else { return try restore(path, plan, arguments, output) }
-  let log = try oldLog(of: path, plan, arguments)
+  let log = try oldLog(of: path, plan)
   let layout = try DataDirLayout(path, walDirectory: log, on: userFiles)
   let keys = try output.state(of: path, walDirectory: log, arguments)
-  if try arguments.moment() == .end { output.describeUnusedLog(beside: layout, after: keys.index) }
+
   guard
     try !losesV2Keys(in: layout, arguments, output) && keys.damage.isEmpty
       || output.accepts(loss: arguments.has(acceptLoss))
@@ -224,17 +266,15 @@ private func losesV2Keys(
 ) throws -> Bool {
   guard let keys = try v2Keys(in: layout, output) else { return false }
   output.line("LOSES \(keys): a restore takes only the database")
-  return arguments.has(dataDirectory) || arguments.has(outputDirectory)
+  return [dataDirectory, outputDirectory, inPlace].contains(where: arguments.has)
 }
 
 /// Returns `--wal-dir` if the source is restored in place, so that its WAL is there; else nil.
-private func oldLog(of path: String, _ plan: RestorePlan, _ arguments: ParsedArguments) throws
-  -> String?
-{
-  guard arguments.has(inPlace), let target = plan.target,
-    try userFiles.realPath(path) == userFiles.realPath(target)
-  else { return nil }
-  return arguments.text(walDirectory)
+private func oldLog(of path: String, _ plan: RestorePlan) throws -> String? {
+  guard let old = plan.old, try userFiles.realPath(path) == userFiles.realPath(old.path) else {
+    return nil
+  }
+  return old.layout.outerLogPath
 }
 
 private func restore(
@@ -247,7 +287,7 @@ private func restore(
   do {
     let source = try CheckedDatabase(
       path,
-      walDirectory: try oldLog(of: path, plan, arguments),
+      walDirectory: try oldLog(of: path, plan),
       on: disk,
       runner: ThreadRunner(),
       ignoresChecksum: arguments.has(skipHashCheck),
@@ -263,12 +303,12 @@ private func restore(
       runner: ThreadRunner(),
       progress: output.progress
     )
-    let lacksWrites = source.layout.kind == .dataDir && output.describeLosses(restore.log, source)
+    let lacksWrites = restore.log.isOfMember && output.describeLosses(restore.log, source)
     guard
       try !losesV2Keys(in: source.layout, arguments, output) && !lacksWrites
         || output.accepts(loss: arguments.has(acceptLoss))
     else { return .errorsFound }
-    output.describeUnusedLog(beside: source.layout)
+
     let advice = try advice(on: source, for: plan.founders, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
@@ -280,15 +320,15 @@ private func restore(
     let accepts = arguments.has(acceptLoss)
     if try output.refusesBump(to: bumped, of: target, accepts: accepts) { return .errorsFound }
     for line in advice { output.remark(line) }
-    if let member = plan.member, arguments.has(inPlace) {
-      let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
-      try output.describeLosses(of: old, replacedBy: source)
-      let (summary, replaced) = try restore.write(member, replacing: old)
-      output.describeEntries(summary)
-      output.line(
-        "restored \(target) in place at revision \(summary.revision); start etcd as before"
+    if let member = plan.member, let old = plan.old {
+      try output.describeLosses(of: old.layout, replacedBy: source)
+      let (summary, replaced) = try restore.write(
+        member,
+        replacing: old.layout,
+        asRead: old.files,
+        label: plan.label
       )
-      for line in replaced.lines { output.line(line) }
+      output.describe(restore, summary, of: member, in: target, replaced)
     } else if let member = plan.member {
       let summary = try restore.write(
         member,
@@ -317,15 +357,14 @@ private func advice(
   throws -> [String]
 {
   var lines: [String] = []
-  let known = source.report.facts.members.filter { !$0.name.isEmpty && !$0.isLearner }
-  let list = known.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
-  if ![wholeCluster, memberName, initialCluster].contains(where: arguments.has),
-    let first = known.first, list != ["default=http://localhost:2380"]
+  if ![wholeCluster, memberName, initialCluster, inPlace].contains(where: arguments.has),
+    let known = KnownVoters(source.report.facts.members),
+    known.list != "default=http://localhost:2380"
   {
-    let own = source.report.facts.memberName ?? first.name
-    let options: ShellCommand = ["--name", own, "--initial-cluster", list.joined(separator: ",")]
-    lines.append("to keep the names and peer URLs that the database knows, give: \(options.text)")
+    let options = known.options(for: source.report.facts.memberName)
+    lines.append("to keep the names and peer URLs that the database knows, give: \(options)")
   }
+
   guard !arguments.has(bumpRevision), !arguments.has(.noBump) else { return lines }
   if arguments.has(inPlace) {
     let others =

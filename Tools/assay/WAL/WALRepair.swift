@@ -1,5 +1,6 @@
 internal import AssayKit
 internal import ByteCoding
+internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
 internal import Environment
@@ -57,10 +58,12 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
   // The database beside a log decides what may be done to it.
   let isLog =
     try given.split(separator: "/").last == "wal" && disk.exists(given.parentDirectory + "/snap")
+  let member = isLog ? given.parentDirectory : given
+  let finished = arguments.has(inPlace) ? try output.finishExchange(in: member) : nil
   let repair = try Assay(disk, progress: output.progress).planRepair(
-    of: isLog ? given.parentDirectory : given,
+    of: member,
     using: [],
-    walDirectory: arguments.text(.logDirectory),
+    walDirectory: arguments.text(.logDirectory) ?? finished?.log?.path,
     goal: RepairGoal { $0.keepsRevision = arguments.has(.noBump) }
   )
   let command: ShellCommand = ["assay", "wal", "repair", given]
@@ -71,5 +74,5 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
     isInPlace: arguments.has(inPlace),
     arguments,
     output
-  ).run()
+  ).run(hasFinished: finished != nil)
 }

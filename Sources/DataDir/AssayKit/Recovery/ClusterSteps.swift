@@ -109,7 +109,7 @@ struct ClusterSteps {
         let hasFiles = seat.site != nil || gaps.setAside.contains(seat.directory)
         let command = commands(seat, voters)
           .restore(source, token: "restored-at-\(revision)", above: revision)
-          .adding(options + (hasFiles ? ["--in-place"] + logOption(seat) : []))
+          .adding(options + (hasFiles ? ["--in-place"] + (seat.site?.replacedLogOption ?? []) : []))
         let hints: [RecoveryStep.Hint] = seat.isAssumed ? [.checkOwner] : []
         return RecoveryStep(command, .restoreMember(name: seat.name), hints: hints, loses: losses)
           .on(seat.directory)

@@ -96,7 +96,13 @@ struct DeployedPaths {
     assay.unpack(paths)
     guard let deployment else { return }
     self.deployment = deployment
-    if deployment.forcesNewCluster {
+    if deployment.forcesNewCluster,
+      deployment["force-new-cluster"].flatMap(Bool.init(goText:)) == nil
+    {
+      remarks.append(
+        "\(shown(deployment.path)): --force-new-cluster is set, to no value that is known to be false; take that flag away"
+      )
+    } else if deployment.forcesNewCluster {
       remarks.append(
         "\(shown(deployment.path)): with --force-new-cluster, each start of this member removes all "
           + "others; take that flag away"

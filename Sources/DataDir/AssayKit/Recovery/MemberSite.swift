@@ -62,6 +62,17 @@ struct MemberSite {
   /// The path from which a command reads it; a digest has no rows to give.
   var source: String { report.origin == nil ? report.path : parts.layout.path }
 
+  /// `--wal-dir` for a restore in place, which asks where the WAL belongs if it finds none.
+  var replacedLogOption: [String] {
+    let path = parts.wal == nil ? parts.layout.wal?.path : parts.layout.outerLogPath
+    return path.map { ["--wal-dir", $0] } ?? []
+  }
+
+  /// Whether it is the database of a member whose WAL was not named; a restore then asks.
+  var liesInMember: Bool {
+    kind != .dataDir && parts.layout.database.map { ("/" + $0.path).hasSuffix("/snap/db") } == true
+  }
+
   /// Returns the steps for a finding that need no planner; empty if there are none.
   func steps(for finding: Finding) -> [RecoveryStep] {
     let isError = finding.severity == .error
@@ -212,8 +223,17 @@ extension MemberSite {
     guard parts.isCopy, report.isDatabaseSound, let root, let backend = parts.backend,
       let database = parts.layout.database?.path
     else { return nil }
+    let isDamaged = report.findings.contains { $0.severity == .error && $0.problem.layer == .wal }
     let command = ShellCommand.restore(database, to: root + ".restored")
-    return [RecoveryStep(command, .restoreCopy(revision: backend.revision))]
+      .adding(isDamaged ? ["--accept-loss"] : [])
+    let later = DataLoss(.mayBeLost, .entriesAfter(backend.consistentIndex ?? 0))
+    return [
+      RecoveryStep(
+        command,
+        .restoreCopy(revision: backend.revision),
+        loses: isDamaged ? [later] : []
+      )
+    ]
   }
 
   /// Defragments the database, which removes its unreachable pages.

@@ -83,7 +83,7 @@ struct Restore {
     )
     let steps = ClusterSteps(survey).restore(
       path(of: site),
-      options: !v2Keys.isEmpty && !isFile ? ["--accept-loss"] : [],
+      options: (isFile ? site.liesInMember : !v2Keys.isEmpty) ? ["--accept-loss"] : [],
       loses: givenUp + replacedFiles(beside: site)
         + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
         + v2Keys

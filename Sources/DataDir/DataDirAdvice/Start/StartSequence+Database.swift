@@ -132,6 +132,7 @@ extension Finding {
   fileprivate func panicAtOpening(_ release: StartRelease) -> String? {
     if isOne(of: [.doubleReference, .cycle, .pageKind]) { return "freepages:" }
     if isOne(of: [.outOfBounds]) { return "fault" }
+    if isOne(of: [.fileTooLong]) { return "cannot open database" }
     guard release.checksKeyOrder else { return nil }
     if isOne(of: [.keyOrder, .keyBounds]) { return "freepages:" }
     return isOne(of: [.pageNumber]) ? "Page expected to be" : nil

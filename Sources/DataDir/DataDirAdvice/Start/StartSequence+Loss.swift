@@ -20,7 +20,7 @@ extension StartSequence {
     return
       findings
       .filter { $0.severity == .error && !$0.mattersOnlyAtStart && !$0.has(.isAlarm) }
-      // The database has what these have cut off, as far as any file shows.
+      // As far as any file shows, the database has the entries that the truncation removed.
       .filter { $0.problem != .ranOnTruncatedLog }
       .filter { $0.problem != .truncated || consistentIndex <= log.lastIndex }
       .min { $0.problem.evidence.stage < $1.problem.evidence.stage }

@@ -205,6 +205,8 @@ extension StartSequence {
       if change.type == .addNode { members.voters.insert(id) }
       if isChecked { members.known.insert(id) }
     case .removeNode:
+      // `--force-new-cluster` on a learner logs the removal of every voter (etcd#13213).
+      guard members.voters != [id] else { throw .panics("removed all voters") }
       members.voters.remove(id)
       members.known.remove(id)
       members.removed.insert(id)

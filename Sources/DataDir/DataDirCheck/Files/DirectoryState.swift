@@ -1,12 +1,12 @@
 internal import ByteCoding
-internal import DataDirReading
-internal import Environment
+package import DataDirReading
+package import Environment
 internal import Findings
 
 /// Owner, permissions and modification times of the files in a data directory.
-struct DirectoryState: Equatable {
+package struct DirectoryState: Sendable {
   /// A file or directory.
-  struct Entry: Equatable {
+  struct Entry {
     /// Name in findings.
     var name: String
     /// Whether it is a directory, which also needs the permission to enter it.
@@ -24,13 +24,14 @@ struct DirectoryState: Equatable {
   /// Reads the metadata of the files without opening them.
   ///
   /// - Throws: `FileError` if a directory cannot be listed.
-  init(_ layout: DataDirLayout, on fileSystem: any FileSystem) throws(FileError) {
+  package init(_ layout: DataDirLayout, on fileSystem: any FileSystem) throws(FileError) {
     path = layout.path
     let isFile = try fileSystem.status(layout.path).kind != .directory
     try add(path, as: isFile ? layout.database?.name ?? "" : ".", on: fileSystem)
     for part in [layout.wal, layout.snap] {
       guard let part, !isFile, try fileSystem.exists(part.path) else { continue }
       try add(part.path, as: part.name, on: fileSystem)
+      guard try fileSystem.status(part.path).kind == .directory else { continue }
       for entry in try fileSystem.list(part.path) {
         let name = part.name.isEmpty ? entry.name : "\(part.name)/\(entry.name)"
         try add("\(part.path)/\(entry.name)", as: name, on: fileSystem)
@@ -101,18 +102,25 @@ struct DirectoryState: Equatable {
 
   // MARK: Changes
 
+  /// Returns the names of the files that are new, written or gone since an earlier state.
+  package func changedNames(since before: DirectoryState) -> [String] {
+    func versions(_ state: DirectoryState) -> [String: [Int64]] {
+      let files = state.entries.filter { !$0.isDirectory }
+      return Dictionary(files.map { ($0.name, [Int64($0.byteCount), $0.details.modified]) }) { $1 }
+    }
+    let (old, new) = (versions(before), versions(self))
+    return Set(old.keys).union(new.keys).filter { old[$0] != new[$0] }.sorted()
+  }
+
   /// D3: returns a finding if files have changed since an earlier state; otherwise nil.
   func changeFinding(since before: DirectoryState) -> Finding? {
-    let changed = entries.filter { entry in
-      !entry.isDirectory && !before.entries.contains(entry)
-    }
-    let gone = before.entries.filter { old in !entries.contains { $0.name == old.name } }
-    guard let first = changed.first ?? gone.first else { return nil }
-    let count = changed.count + gone.count
+    let names = changedNames(since: before)
+    guard let first = names.first else { return nil }
+
     var finding = Finding(
       .changing,
-      at: Place(file: first.name),
-      observed: count == 1 ? "one file changed" : "\(count) files changed",
+      at: Place(file: first),
+      observed: names.count == 1 ? "one file changed" : "\(names.count) files changed",
       expected: "a directory that no server uses"
     )
     finding.steps = [RecoveryStep(.verifiedBackup, .checkLiveCopy)]

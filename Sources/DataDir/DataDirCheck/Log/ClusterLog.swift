@@ -86,7 +86,7 @@ package struct ClusterLog: Sendable {
     }.max { $1.isMoreUpToDate(than: $0) }
   }
 
-  /// Follows the entries back from one; each step takes the piece that reaches furthest.
+  /// Walks back from an entry through all WALs; each step takes the WAL that reaches back furthest.
   private func pieces(endingAt last: UInt64, in wal: LogFacts) -> [EntrySequence.Piece] {
     guard let run = wal.run(at: last) else { return [] }
     var found = [EntrySequence.Piece(log: wal, indexes: run.lowerBound...last)]
@@ -155,7 +155,7 @@ package struct ClusterLog: Sendable {
     return hasNew
   }
 
-  /// Finds out what the holes at the end of a WAL were, which may show its end and its vote.
+  /// Counts the entries in the last holes of a WAL, to recover its last index and its vote.
   private mutating func measureLastHoles(at position: Int) {
     let wal = wals[position]
     guard let holes = wal.lastHoles, wal.end == .afterHole || wal.end == .shown else { return }
@@ -180,7 +180,7 @@ package struct ClusterLog: Sendable {
     wals[position].vote = wal.vote ?? (hidesVote ? nil : wal.lastState)
   }
 
-  /// Returns the entries at the first of some indexes, if they leave no room for another record.
+  /// Returns the copies of consecutive entries whose frames fill a hole exactly; otherwise nil.
   private static func copies(
     filling byteCount: Int,
     at indexes: some Sequence<UInt64>,
@@ -222,7 +222,7 @@ extension LogFacts {
     }
     let hasNext = has(next) && run(at: index)?.contains(own.index) == true
     let isCommitted = committed.holds(own.index) && piece.log.commit >= own.index
-    // One leader has written both entries, or every log agrees on the first.
+    // Either one leader wrote both entries, or the first is committed.
     return hasNext || own.term == next.term || own.term < next.term && isCommitted
   }
 

@@ -1,4 +1,4 @@
-/// The members whose WAL shows its end, and whether no acknowledged write can lie beyond them.
+/// Tells whether a log is complete, from the members whose WAL is known to have its last entry.
 ///
 /// An acknowledged write is in the WALs of a quorum. So a ``ClusterLog`` without a hole is complete
 /// if every quorum has one of these members.
@@ -27,14 +27,14 @@ package struct KnownEnds {
   /// Takes each member once.
   package init(_ members: [Member]) { self.members = members }
 
-  /// Returns whether every quorum of some voters has one of them that is no old copy.
+  /// Returns whether every quorum of the voters includes one of these members that is no stale copy.
   package func meetEveryQuorum(of voters: [UInt64?], commit: UInt64) -> Bool {
     let count = members.count { voters.contains($0.id) }
     let current = count - oldCopyCount(among: voters, commit: commit)
     return count > 0 && current >= voters.count - voters.count / 2
   }
 
-  /// Returns how many may be old copies, because too few voters can have a committed entry.
+  /// Returns how many must count as stale copies: without them, a committed entry had no quorum.
   package func oldCopyCount(among voters: [UInt64?], commit: UInt64) -> Int {
     let lacking = members.filter { $0.lastIndex < commit && voters.contains($0.id) }
     let deficit = min(voters.count / 2 + 1 - (voters.count - lacking.count), lacking.count)

@@ -40,6 +40,8 @@ package struct LogFacts: Sendable {
   package var lastState: HardState?
   /// Whether it begins with the first entry of a cluster that had no data.
   package var isFounding = false
+  /// The entries that ask to compact.
+  package var compactions: [(index: UInt64, revision: Int64)] = []
   /// The index at which a restore began it; nil if it shows none.
   package var restoreIndex: UInt64?
   /// The last entry that the repair which began it has taken from older files; 0 for none.

@@ -34,9 +34,9 @@ struct SegmentScanner {
   private(set) var firstDamage: Int?
   private var lastDamage: Damage?
   private var rest = WALEnd.Rest.zeros
-  /// Whether etcd begins no next segment after the last record, even if that has filled this one.
+  /// Whether etcd stays in this segment, although the last record has filled it.
   ///
-  /// It decides by the bytes that it has flushed before, and buffers up to 128 KiB.
+  /// It compares the limit with the bytes that it has flushed, and up to 128 KiB are still in its buffer.
   private var staysInSegment = false
   /// Offset after the last hard state, with which a write ends.
   private var writeStart = 0

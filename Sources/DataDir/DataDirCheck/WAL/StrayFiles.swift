@@ -75,7 +75,7 @@ struct StrayFiles {
         return record.kind == .crc
       }
     } catch {
-      // It has the finding of a file that is no segment.
+      // Another check reports this file.
       return false
     }
     return found != nil && member ?? found == found

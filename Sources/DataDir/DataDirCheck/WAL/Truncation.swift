@@ -56,7 +56,7 @@ package enum Truncation {
   ///     database    1 ......... 50  51 ... 60    61 ... 70
   ///     WAL         1 ......... 50  skipped      61 ... 70
   ///
-  /// The skipped entries say nothing against the database. A difference before them still does.
+  /// Differences in the skipped entries are no damage of the database. Earlier ones still are.
   package static func explainDifferences(in report: inout TargetReport) {
     guard let parts = report.parts, let wal = parts.wal, !parts.needsOthers,
       report.logEnd?.isTruncated == true,
@@ -66,9 +66,11 @@ package enum Truncation {
     // Without a replay, the entry of a missing write is only estimated.
     let first = differences.filter { $0.problem != .lastWritesMissing }.compactMap(\.place.index)
       .min()
+    // If not even the first row is from this WAL, the cut may have taken all of the first run.
+    let term: UInt64 = differences.contains { $0.place.revision?.main == 2 } ? 2 : 3
     // One changed value is damage, and no sign of other entries.
     guard differences.contains(where: { $0.problem != .rowChanged }),
-      let cut = wal.resumedIndex ?? wal.startIndex(before: first ?? applied),
+      let cut = wal.resumedIndex ?? wal.startIndex(before: first ?? applied, fromTerm: term),
       cut < min(first ?? .max, applied, wal.lastValidIndex),
       !report.findings.contains(where: { $0.concernsDatabase && !$0.comparesRowsWithLog })
     else { return }
@@ -87,11 +89,13 @@ package enum Truncation {
 }
 
 extension WALReport {
-  /// Returns the last entry before the last start up to an index; nil if the WAL shows none.
+  /// Returns the last entry before the last restart up to an index; nil if the WAL shows none.
   ///
-  /// The only voter begins a term at each start.
-  fileprivate func startIndex(before index: UInt64) -> UInt64? {
-    termRuns.dropFirst().last { $0.firstIndex <= index }.map { $0.firstIndex - 1 }
+  /// The only voter begins a term at each start. Term 1 has the founders, and term 2 the first run.
+  fileprivate func startIndex(before index: UInt64, fromTerm term: UInt64 = 3) -> UInt64? {
+    termRuns.dropFirst().last { $0.firstIndex <= index && $0.term >= term }.map {
+      $0.firstIndex - 1
+    }
   }
 }
 

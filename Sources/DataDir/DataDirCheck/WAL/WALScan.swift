@@ -91,7 +91,7 @@ package struct WALScan: Sendable {
     history.finish()
     var report = history.report
     try StrayFiles(directory, on: fileSystem).complete(&report)
-    // What the cut has left of a record is no torn write.
+    // A record that the truncation has cut in two is no torn write.
     if report.rest == .short || report.rest == .full {
       report.findings.removeAll { $0.isOne(of: [.tornTail, .tailBehindDatabase, .committedTail]) }
     }

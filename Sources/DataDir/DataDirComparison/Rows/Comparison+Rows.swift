@@ -83,7 +83,7 @@ extension MemberComparer {
     var request: String?
     var entries = LogEntries(try WALDirectory(fileSystem: fileSystem, path: path), in: fileSystem)
     try entries.forEach(progress: progress) { entry, payload in
-      if entry.index == index { request = payload.describe() }
+      if entry.index == index { request = payload.textWithoutValues }
       return entry.index > index
     }
     return request
@@ -293,7 +293,7 @@ extension Comparison {
     faults[wrong] = "its rows are wrong from revision \(revision) on"
     let isRefuted = verdict.proof == .log || !members[wrong].hasSoundDatabase
     if !isRefuted, verdict.proof == .none || !agreesAgain { addRival(wrong) }
-    let words = RowHolding.words(verdict.holding(wrong), verdict.holding(right))
+    let model = verdict.holding(right)
     let proof: String?
     switch verdict.proof {
     case .log:
@@ -309,8 +309,8 @@ extension Comparison {
       index: verdict.index,
       revision: Place.Row(row),
       key: .text(key, limit: 120),
-      observed: words.own,
-      expected: "\(words.other), as in \(members[right].path)"
+      observed: verdict.holding(wrong).text(beside: model),
+      expected: "\(model.text), as in \(members[right].path)"
         + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right"),
       consequence: members[wrong].parts.layout.kind == .backup && !grouping.positions.isEmpty
         ? "a restore of this backup gives other data than the members have; if it is of an earlier "
@@ -323,8 +323,10 @@ extension Comparison {
       term: verdict.term,
       request: verdict.request,
       holdings: verdict.holdings.map { position, holding in
-        let pair = RowHolding.words(holding, verdict.holding(position == right ? wrong : right))
-        return MembersReport.Divergence.Holding(path: members[position].path, text: pair.own)
+        MembersReport.Divergence.Holding(
+          path: members[position].path,
+          text: holding.text(beside: model)
+        )
       },
       wrongPaths: verdict.proof == .none ? [] : [members[wrong].path],
       proof: proof
@@ -339,26 +341,23 @@ extension Comparison {
 }
 
 extension RowHolding {
-  /// Describes two holdings, with excerpts of the values around the first difference.
-  static func words(_ own: RowHolding, _ other: RowHolding) -> (own: String, other: String) {
-    guard let left = own.pair, let right = other.pair, own.row?.isTombstone == false,
-      other.row?.isTombstone == false
-    else {
-      return (own.text, other.text)
-    }
-    let excerpt = ValueExcerpt(left.value, right.value, limit: 32)
-    return (left.text(excerpt.before), right.text(excerpt.after))
+  /// Describes it, and where its value differs from that of another holding.
+  fileprivate func text(beside other: RowHolding) -> String {
+    guard let own = pair?.value, let theirs = other.pair?.value, row?.isTombstone == false,
+      other.row?.isTombstone == false, own != theirs
+    else { return text }
+    return text + ", another value from byte \(zip(own, theirs).prefix { $0 == $1 }.count) on"
   }
 
   /// Number of zero bytes in the value.
   fileprivate var zeroCount: Int { pair?.value.count { $0 == 0 } ?? 0 }
 
-  private var text: String {
+  fileprivate var text: String {
     switch self {
     case .row(let row, let pair?):
       row.isTombstone
         ? "deletion of \(printable(pair.key, limit: 120))"
-        : pair.text(printable(pair.value, limit: 32))
+        : pair.text
     case .row(let row, nil):
       "\(row.isTombstone ? "deletion" : "put") of #\(hexadecimal(row.content.key, digits: 16)), "
         + "checksum \(hexadecimal(UInt64(row.sum.crc), digits: 8))"
@@ -370,10 +369,10 @@ extension RowHolding {
 }
 
 extension KeyValue {
-  /// Describes the row, with an excerpt of its value.
-  fileprivate func text(_ excerpt: String) -> String {
+  /// Describes the row; people share reports, so its value is left out.
+  fileprivate var text: String {
     let lease = lease == 0 ? "" : ", lease \(hexadecimal(UInt64(bitPattern: lease)))"
     return "put \(printable(key, limit: 120)) version \(version)\(lease), "
-      + "\(value.count) bytes: \(excerpt)"
+      + counted(value.count, "byte")
   }
 }

@@ -64,8 +64,15 @@ package struct DatabaseFile: Sendable {
   /// Number of the active meta page, the newer valid one; nil if neither is valid.
   package var activeMeta: Int? { Meta.active(metas[0], metas[1]) }
 
-  /// Size of the file in bytes.
-  package var byteCount: Int { file.byteCount }
+  /// Whether bolt cannot map the file: a process on x86-64 has 47 bits of addresses.
+  package var isTooLong: Bool { file.byteCount >= 1 << 47 }
+
+  /// Size of the file in bytes; if that is too long to be true, the size of the pages in use.
+  package var byteCount: Int {
+    guard isTooLong else { return file.byteCount }
+    let pageCount = activeMeta.flatMap { metas[$0]?.highWaterMark.rawValue } ?? 2
+    return Int(min(pageCount, UInt64(UInt32.max) >> 4)) * pageByteCount
+  }
 
   /// Whether a meta page has bolt's magic number, so that this is a bolt database.
   package var looksLikeBolt: Bool { metas.contains { $0?.magic == Meta.magicNumber } }

@@ -80,14 +80,18 @@ struct TargetSearch {
   ///
   /// - Throws: ``NotEtcd``, which says what was found instead.
   func found() throws -> String {
-    if names.contains("member"), try fileSystem.status(root + "/member").kind == .file,
+    if try isInExchange() {
+      let command = ShellCommand(["assay", "repair", root, "--in-place"])
+      throw NotEtcd(
+        message: "\(root): an exchange of `member` is unfinished, so do not start etcd; run the "
+          + "interrupted command again, or this one to finish it: \(command.text)"
+      )
+    }
+
+    if names.contains("member"), try fileSystem.exists(root + "/member"),
       directories.contains(where: DataDirLayout.isSetAside)
     {
-      throw NotEtcd(
-        message: "\(root): `member` is a file, as after an interrupted exchange, so etcd does not "
-          + "start. Delete it, and move back either the old `member.*` and the old WAL of --wal-dir, "
-          + "or both that end in .new"
-      )
+      throw NotEtcd(message: "\(root): `member` is a file, so etcd does not start; read it")
     }
     if !directories.isEmpty, directories.allSatisfy(DataDirLayout.isSetAside) {
       let paths = directories.prefix(Self.listedCountMax).map(shellWord).joined(separator: " ")
@@ -124,6 +128,21 @@ struct TargetSearch {
     }
     if let packed { throw try NotEtcd(packed.path, packed.actual, on: fileSystem) }
     throw NotEtcd(message: "\(root): \(try description())")
+  }
+
+  /// Whether `member` is a file or missing, because a run was killed as it exchanged it.
+  private func isInExchange() throws(FileError) -> Bool {
+    var folder = root
+    if names.contains("member"), try fileSystem.exists(root + "/member") {
+      folder = try fileSystem.realPath(root + "/member").parentDirectory
+    }
+    for entry in try fileSystem.list(folder)
+    where entry.status.kind == .directory && entry.name.contains(".new") {
+      if try fileSystem.exists("\(folder)/\(entry.name)/\(DataDirLayout.exchangeNoteName)") {
+        return true
+      }
+    }
+    return false
   }
 
   private func newestBackup() throws(FileError) -> String {

@@ -72,7 +72,8 @@ package enum Redaction: Sendable {
     return node
   }
 
-  private static func describesCluster(_ path: String) -> Bool {
+  /// Whether a path of the v2 store has members or the version of the cluster.
+  static func describesCluster(_ path: String) -> Bool {
     (path + "/").hasPrefix(V2Path.cluster + "/")
   }
 }

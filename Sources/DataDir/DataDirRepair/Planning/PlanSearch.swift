@@ -57,7 +57,7 @@ struct PlanSearch {
     if goal.isConsistent {
       plan = consistent ?? input.refused(input.isAlone ? .noStateProven : .notAlone)
     }
-    // Two results with the same keys are one, unless the better proof has its price.
+    // Of two plans with the same keys, offer only the proven one, unless that loses more.
     if let consistent, !goal.isConsistent, consistent.hasSameKeys(as: plan) {
       if plan.proof?.grade != .unproven || consistent.proof?.grade != .earlier { return plan }
       let named = Set(plan.losses.flatMap(\.keys))

@@ -122,6 +122,8 @@ package struct RepairPlan: Sendable {
   package internal(set) var consistent: ConsistentResult?
   /// What became of each further path.
   package internal(set) var sources: [SourceUse] = []
+  /// Its files as they were before they were read; nil if the plan was made from a report.
+  var files: DirectoryState?
   /// The reports on these paths.
   package internal(set) var otherReports: [TargetReport] = []
   /// Whether the same must be done to all members before one starts, because peer URLs change.
@@ -138,7 +140,7 @@ package struct RepairPlan: Sendable {
   var wipedRanges: [Range<Int>] = []
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
-  /// What follows when the database is written, so that no revision is given out twice; or nil.
+  /// The bump of the revision after the database is written; nil if the revision stays.
   var jump: RevisionJump?
   /// Segments that the reader has from other sources, as a whole or in part.
   var mendedPaths: Set<String> = []

@@ -53,6 +53,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
   ) throws -> RepairPlan {
     var others = others
     let digests = try Digest.take(from: &others, on: fileSystem)
+    let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
+    let files = layout.kind == .dataDir ? try DirectoryState(layout, on: fileSystem) : nil
     var (report, replay) = try fileSystem.verify(
       path,
       walDirectory: walDirectory,
@@ -67,7 +69,15 @@ package struct RepairPlanner<Runner: WorkRunner> {
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
     }
-    return try plan(report, continuing: &replay, others: reports, goal: goal)
+    var found = try plan(report, continuing: &replay, others: reports, goal: goal)
+    found.files = files
+    // The repaired file would go on without the writes that only the WAL beside it has.
+    if case .repair(_, let promise) = found.verdict,
+      try UnnamedLog(beside: layout, on: fileSystem)?.changes(after: promise.consistentIndex) != nil
+    {
+      return RepairPlan(report, on: fileSystem, .refused(.notWhole))
+    }
+    return found
   }
 
   /// Plans the repair of a directory that was verified, with the reports on further sources.

@@ -19,17 +19,21 @@ extension Repair {
   @discardableResult
   package func replaceMember(room: Int = .max) throws -> ReplacedMember {
     let (promise, parts) = details
-    let lock = try lockDatabase(.exclusive)
-    defer { lock?.unlock() }
-    let exchange = try MemberExchange(parts.layout, keptAs: RepairPlan.keptName, on: fileSystem)
+    let exchange = try MemberExchange(
+      parts.layout,
+      asRead: plan.files,
+      keptAs: RepairPlan.keptName,
+      lock: .exclusive,
+      on: fileSystem
+    )
+    defer { exchange.unlock() }
     let sharesDatabase = try keptDatabaseByteCount > room / 2
     var shared = sharesDatabase ? SharedFiles.withDatabase : .withoutDatabase
     if plan.hasUnreadableSectors { shared = .none }
     let database = try writeFiles(to: exchange.path, log: exchange.logPath, shared: shared)
-    var result = try exchange.complete(like: try ownership(parts, exchange.member)) { path in
+    let isOldKept = shared != .withDatabase
+    return try exchange.complete(likeFile: plan.anyFile, isOldKept: isOldKept) { path in
       try verify(path, promise, syncing: database)
     }
-    result.isOldKept = shared != .withDatabase
-    return result
   }
 }

@@ -43,12 +43,12 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   /// - Precondition: The plan is a repair.
   package func write(to target: String) throws {
     let (promise, parts) = details
-    let lock = try lockDatabase(.shared)
+    let lock = try parts.layout.lockDatabase(on: fileSystem)
     defer { lock?.unlock() }
     guard plan.report.kind == .dataDir else {
       let file = try StagedOutput(file: target, on: fileSystem)
-      let database = try writeDatabase(to: file.path, isShared: false)
-      try file.complete { path in try verify(path, promise, syncing: database) }
+      var database = try writeDatabase(to: file.path, isShared: false)
+      try file.complete { path in try verify(path, promise, syncing: database.take()) }
       return
     }
     let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap {
@@ -58,9 +58,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     let member = directory.path + "/member"
     try fileSystem.createDirectory(member)
     let database = try writeFiles(to: member, shared: .none)
-    try directory.complete(like: try ownership(parts, parts.layout.rootPath ?? plan.path)) { path in
-      try verify(path, promise, syncing: database)
-    }
+    let root = parts.layout.rootPath ?? plan.path
+    let owner = try Ownership(directory: root, file: plan.anyFile, on: fileSystem)
+    try directory.complete(like: owner) { path in try verify(path, promise, syncing: database) }
   }
 
   /// Which files a repaired directory has in common with the old one.
@@ -96,10 +96,6 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       preconditionFailure("there is nothing to carry out")
     }
     return (promise, parts)
-  }
-
-  func lockDatabase(_ mode: LockMode) throws(FileError) -> (any FileLock)? {
-    try details.1.layout.lockDatabase(mode, on: fileSystem)
   }
 
   /// Writes everything below `member`, the database and the rest at the same time.
@@ -188,10 +184,6 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     if let wal = layout.wal {
       try copyLog(from: wal.path, to: target, isShared: isShared)
     }
-  }
-
-  func ownership(_ parts: DirectoryParts, _ directory: String) throws(FileError) -> Ownership? {
-    try Ownership(directory: directory, file: plan.anyFile, on: fileSystem)
   }
 
   /// Copies a file with the changes of the plan, and makes it durable.

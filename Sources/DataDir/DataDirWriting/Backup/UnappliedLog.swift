@@ -1,7 +1,7 @@
 internal import BoltStore
 internal import DataDirCheck
-package import DataDirReading
-package import Environment
+internal import DataDirReading
+internal import Environment
 internal import Histories
 internal import ProofReading
 internal import Replay
@@ -14,6 +14,9 @@ package struct UnappliedLog {
   private let continuation: DatabaseContinuation
   /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
   package private(set) var missing: [String] = []
+
+  /// Whether the database lies in a data directory, whether or not that was named.
+  package private(set) var isOfMember = false
 
   /// Reads the log beside a database.
   init(
@@ -28,6 +31,12 @@ package struct UnappliedLog {
       in: fileSystem,
       progress: progress
     )
+    if let unnamed = try UnnamedLog(beside: source.layout, on: fileSystem) {
+      missing = [unnamed.missing(after: continuation.consistentIndex)].compactMap { $0 }
+      isOfMember = true
+      return
+    }
+    isOfMember = source.layout.kind == .dataDir
     guard source.layout.kind != .backup else { return }
     missing = continuation.missing
     // These reasons say more than the proof; only that can say that there is none.
@@ -66,27 +75,6 @@ package struct UnappliedLog {
       appliedEntries: entries,
       usersWithoutPassword: outcome.usersWithoutPassword
     )
-  }
-}
-
-extension DataDirLayout {
-  /// Returns the later writes of the member in whose directory the database lies, if only the
-  /// database was named; otherwise nil.
-  ///
-  /// - Throws: `FileError` if that WAL cannot be read.
-  package func unusedEntries(on fileSystem: any WritableFileSystem) throws
-    -> (path: String, entries: ClosedRange<UInt64>)?
-  {
-    guard kind != .dataDir, let real = try database.map({ try fileSystem.realPath($0.path) }),
-      real.hasSuffix("/snap/db"), case let path = real.parentDirectory.parentDirectory,
-      try fileSystem.exists(path + "/wal")
-    else { return nil }
-    let (own, member) = (self, try DataDirLayout(path, on: fileSystem))
-    let applied = try SourceReader(own, on: fileSystem, progress: SilentProgress()).consistentIndex
-    let writes = try SourceReader(member, on: fileSystem, progress: SilentProgress()).log().writes
-    let later = writes.map(\.index).filter { $0 > applied ?? 0 }
-    guard let first = later.min(), let last = later.max() else { return nil }
-    return (path, first...last)
   }
 }
 

@@ -1,3 +1,4 @@
+internal import DataDirReading
 package import Environment
 
 /// Writes a long text to a new file, which gets its name when it is complete and durable.
@@ -6,7 +7,8 @@ package struct TextFile {
   private static let pieceByteCount = 1 << 20
 
   private let name: StagedOutput
-  private let file: any WritableFile
+  /// The open file; nil once it is complete.
+  private var file: (any WritableFile)?
   private var waiting: [UInt8] = []
   private var offset = 0
 
@@ -25,7 +27,7 @@ package struct TextFile {
   }
 
   private mutating func flush() throws(FileError) {
-    try file.write(waiting, at: offset)
+    try file?.write(waiting, at: offset)
     offset += waiting.count
     waiting.removeAll(keepingCapacity: true)
   }
@@ -33,13 +35,13 @@ package struct TextFile {
   /// Makes the file durable, and gives it its name.
   package mutating func finish() throws {
     try flush()
-    try file.sync()
+    try file.take()?.sync()
     try name.complete { _ in }
   }
 }
 
 extension TextFile {
-  /// Replaces the contents of a file atomically, and keeps its owner and permissions.
+  /// Replaces the contents of a file atomically, and keeps its owner, permissions and ACL.
   ///
   /// - Parameters:
   ///   - given: The file.
@@ -64,6 +66,7 @@ extension TextFile {
     if let details = try fileSystem.details(path) {
       try fileSystem.setOwnership(of: file.name.path, to: details)
     }
+    try fileSystem.copyAttributes(of: path, to: file.name.path)
     try file.finish()
     try fileSystem.link(path, as: old)
     try fileSystem.rename(new, to: path)

@@ -200,17 +200,17 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
   }
 
   private func requirePossible(_ change: MaintenanceChange) throws {
-    if case .defragment = change { return }
+    if case .defragment = change, source.layout.kind == .dataDir { return }
     if source.layout.kind == .dataDir {
       let count = source.report.facts.members.count
       if count > 1 { throw MaintenanceRefusal.severalMembers(count) }
       guard source.report.parts?.wal?.tail == .clean, source.report.parts?.wal?.rest != .short
       else { throw MaintenanceRefusal.noLog }
-      // The new database would count the missing entries as applied, and so hide their loss.
-      if let reason = try UnappliedLog(of: source, on: fileSystem, progress: progress).missing.first
-      {
-        throw MaintenanceRefusal.missingWrites(reason)
-      }
+    }
+    // The new database would count the missing entries as applied, and so hide their loss.
+    let log = try UnappliedLog(of: source, on: fileSystem, progress: progress)
+    if log.isOfMember, let reason = log.missing.first {
+      throw MaintenanceRefusal.missingWrites(reason)
     }
     guard case .compact(let revision) = change else { return }
     let compacted = source.report.facts.compactRevision ?? 0

@@ -54,7 +54,7 @@ package struct CheckedDatabase: Sendable {
     self.path = part.path
     let locked = layout.lockedDatabase?.path ?? part.path
     let guarded = try fileSystem.exists(locked) ? locked : part.path
-    // The check would take our lock for that of a server. It notices files that change meanwhile.
+    // The check would mistake our lock for that of a server, so lock only after it. It reports any change.
     try Self.locked(guarded, on: fileSystem).unlock()
     let report = try ReplayAudit(fileSystem, runner: runner, progress: progress)
       .verify(path, walDirectory: walDirectory).report

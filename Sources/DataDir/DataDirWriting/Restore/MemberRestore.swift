@@ -2,7 +2,7 @@ internal import BoltStore
 internal import ByteCoding
 package import ClusterState
 internal import DataDirAdvice
-internal import DataDirCheck
+package import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import Findings
@@ -108,18 +108,22 @@ package struct MemberRestore<Runner: WorkRunner> {
   /// - Parameters:
   ///   - member: One of the cluster's members.
   ///   - layout: The old data directory.
+  ///   - read: Its files as they were when the caller read them; nil if it has read none.
+  ///   - label: What a later run that finishes the exchange is told of the new files.
   /// - Returns: What the member holds, and where everything is.
   /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
   package func write(
     _ member: MemberRecord,
-    replacing layout: DataDirLayout
+    replacing layout: DataDirLayout,
+    asRead read: DirectoryState? = nil,
+    label: String = ""
   ) throws -> (BackupSummary, ReplacedMember) {
-    let lock = try layout.lockDatabase(on: fileSystem)
-    defer { lock?.unlock() }
-    let exchange = try MemberExchange(layout, keptAs: "old", on: fileSystem)
+    let exchange = try MemberExchange(layout, asRead: read, keptAs: "old", on: fileSystem)
+    defer { exchange.unlock() }
+
     if let log = exchange.logPath { try fileSystem.remove(log) }
     let summary = try writeFiles(of: member, to: exchange.path, walPath: exchange.logPath)
-    let replaced = try exchange.complete(like: try exchange.ownership()) { path in
+    let replaced = try exchange.complete(label: label) { path in
       try verify(path, walDirectory: nil, summary)
     }
     return (summary, replaced)
@@ -178,7 +182,7 @@ package struct MemberRestore<Runner: WorkRunner> {
   /// Returns whom the new files belong to: the owner of the directory that they are written to, or
   /// of the data directory that the database is from; nil for the user of this process.
   private func ownership(like target: String? = nil) throws(FileError) -> Ownership? {
-    if let target { return try Ownership(inside: target, on: fileSystem) }
+    if let target { return try Ownership(directory: target, on: fileSystem) }
     guard source.report.kind == .dataDir else { return nil }
     return try Ownership(
       directory: source.path.parentDirectory,

@@ -92,6 +92,19 @@ extension Problem {
     traits: [.decidesStart, .harmlessAsWarning, .spoilsDatabase],
     redacts: .detailsOfKey
   )
+  /// B2: the file is longer than the address space of a process.
+  package static let fileTooLong = Problem(
+    "bolt.file-too-long",
+    "B2",
+    "file is too long to be mapped",
+    .error,
+    .bolt,
+    consequence: "etcd panics when it opens the database; a damaged file system gives such a size",
+    references: ["etcd#8915"],
+    evidence: .stage(20, reliesOn: .database),
+    traits: .spoilsDatabase,
+    redacts: .detailsOfKey
+  )
   /// B2: a field of a valid meta page has an impossible value.
   package static let metaField = Problem(
     "bolt.meta-out-of-bounds",

@@ -95,6 +95,18 @@ extension Problem {
     traits: .leavesDataIntact,
     redacts: .key
   )
+  /// D12: a run that changes `member` in place was interrupted.
+  package static let exchangeUnfinished = Problem(
+    "file.exchange-unfinished",
+    "D12",
+    "an exchange of `member` is unfinished",
+    .warning,
+    .cross,
+    consequence: "a repair, restore or replacement was interrupted; run the same command again",
+    traits: .leavesDataIntact,
+    redacts: .key
+  )
+
   /// D7: the file in place of the database is compressed, encrypted or of another kind.
   package static let otherFormat = Problem(
     "file.other-format",

@@ -9,6 +9,8 @@ package enum ObjectError: Error, Equatable, Sendable {
   case invalidJSON(JSONError)
   /// The CBOR item is damaged.
   case invalidCBOR(at: Int, expected: String)
+  /// A field has another wire type than Kubernetes defines; an API server refuses the object.
+  case wrongWireType(field: String)
   /// The JSON form would have more values than ``ObjectDecoder/valueCountMax``.
   case tooLarge
 
@@ -18,6 +20,7 @@ package enum ObjectError: Error, Equatable, Sendable {
     case .invalidProtobuf(let error): "\(error)"
     case .invalidJSON(let error): error.message
     case .invalidCBOR(let at, let expected): "cbor at byte \(at): expected \(expected)"
+    case .wrongWireType(let field): "the field \(field) has a wrong wire type"
     case .tooLarge: "the object has more than \(ObjectDecoder.valueCountMax) values"
     }
   }
@@ -38,6 +41,9 @@ package struct ObjectDecoder {
 
   let schema = ObjectSchema.builtIn
   private var valueCount = 0
+
+  /// The first fault for which an API server refuses an object that can still be shown.
+  private(set) var fault: ObjectError?
 
   /// Creates a decoder.
   package init() {}
@@ -68,10 +74,9 @@ package struct ObjectDecoder {
     var unknown: [JSONMember] = []
     while !reader.isAtEnd {
       let tag = try reader.nextTag(bytes)
-      if let position = schema.messages[message].position(of: tag.number),
-        try read(fields[position], tag, &reader, bytes, into: &slots[position])
-      {
-        continue
+      if let position = schema.messages[message].position(of: tag.number) {
+        if try read(fields[position], tag, &reader, bytes, into: &slots[position]) { continue }
+        fault = fault ?? .wrongWireType(field: fields[position].name)
       }
       try count()
       unknown.append(

@@ -17,11 +17,17 @@ package enum StoredObject: Equatable, Sendable {
   /// - Throws: ``ObjectError`` if the value begins like an object, but is damaged.
   /// - Complexity: O(*n*)
   package init(decoding value: RawSpan) throws(ObjectError) {
+    var fault: ObjectError?
+    try self.init(decoding: value, fault: &fault)
+  }
+
+  /// Does the same, and notes why an API server refuses an object that can still be shown.
+  package init(decoding value: RawSpan, fault: inout ObjectError?) throws(ObjectError) {
     let identity = KubernetesObject(recognizing: value)
     if case .encrypted(let provider) = identity?.encoding {
       self = .encrypted(provider: provider)
     } else if value.isKubernetesProtobuf {
-      self = .object(try Self.protobuf(value))
+      self = .object(try Self.protobuf(value, &fault))
     } else if value.byteCount > 0, value.byte(at: 0) == UInt8(ascii: "{") {
       do throws(JSONError) {
         self = .object(try JSONValue(parsing: value))
@@ -48,7 +54,9 @@ package enum StoredObject: Equatable, Sendable {
   /// Reads the envelope and the object in it.
   ///
   /// > Source: kubernetes/apimachinery, `pkg/runtime/generated.proto`, `Unknown`.
-  private static func protobuf(_ value: RawSpan) throws(ObjectError) -> JSONValue {
+  private static func protobuf(_ value: RawSpan, _ fault: inout ObjectError?) throws(ObjectError)
+    -> JSONValue
+  {
     var reader = ProtoReader(range: KubernetesObject.magic.count..<value.byteCount, depth: 0)
     var (apiVersion, kind) = ("", "")
     var object: ProtoReader?
@@ -81,6 +89,7 @@ package enum StoredObject: Equatable, Sendable {
       let schema = decoder.schema
       let message = schema.message(of: kind, in: apiVersion) ?? schema.anyObject
       members += try decoder.members(of: message, &object, value)
+      fault = decoder.fault
     }
     return .object(members)
   }

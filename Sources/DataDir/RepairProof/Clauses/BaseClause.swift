@@ -18,7 +18,7 @@ struct BaseClause {
   init(_ pool: Pool) { self.pool = pool }
 
   func objections() -> [Objection] {
-    if case .empty = pool.claim.base, pool.run.isFounding, isEmpty { return [] }
+    if case .empty = pool.claim.base, pool.run.isFounding, isEmpty, reachesCompactions { return [] }
     guard let source = pool.claim.base.source, let database = source.database else {
       return [
         Objection(.mayBeLost, .unreadableRows([2 ... .max]), keys: unkeptKeys),
@@ -49,6 +49,16 @@ struct BaseClause {
     let settings = Settings(start.buckets)
     return start.index == 0 && start.revision <= 1 && start.rows.isEmpty
       && Settings.buckets.allSatisfy { settings.differences(from: Settings([:]), in: $0).isEmpty }
+  }
+
+  /// Whether the entries reach each revision that they compact at.
+  ///
+  /// A client compacts at a revision that it has seen. If the entries never reach that, etcd has
+  /// applied them to a database that had rows before, as after a restore that lost its WAL.
+  private var reachesCompactions: Bool {
+    pool.run.pieces.flatMap(\.log.compactions).allSatisfy {
+      $0.index > pool.history.lastIndex || $0.revision <= pool.history.revision
+    }
   }
 
   /// A source is of this history as far as it has a row of the base, or all along with an entry.

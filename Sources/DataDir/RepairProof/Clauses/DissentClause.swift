@@ -84,7 +84,7 @@ struct DissentClause {
       }
     }
     var puts = EarlierPuts(log, upTo: pool.own.settledIndex, base.rows, compaction: base.compaction)
-    // A file that was cut says nothing against the database beside it.
+    // A truncated WAL is no evidence against the database beside it.
     puts.isTruncated = log.isTruncated && pool.claim.base.source?.path == pool.own.path
     guard end < base.index, !pool.sharesEntry(pool.claim.base.source?.log),
       let first = puts.firstMissingIndex

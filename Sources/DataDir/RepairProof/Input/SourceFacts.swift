@@ -24,7 +24,7 @@ package struct SourceFacts: Sendable {
   package var database: DatabaseFacts?
   /// Its WAL, if it has a segment.
   package var log: LogFacts?
-  /// Where etcd has gone on from a truncated WAL; nil if it has not.
+  /// The start of etcd on its truncated WAL; nil if there was none.
   package var resumption: Resumption?
   /// The writes of the entries that etcd seems to have skipped then.
   package var skippedWrites: [HashedWrite] = []

@@ -13,7 +13,7 @@ struct EarlierPuts {
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
   var mayRefuse: Bool
-  /// Whether the WAL was cut, and so may end before all that a compaction has left.
+  /// Whether the WAL was truncated, and so may end before the oldest row that is not compacted.
   var isTruncated = false
   /// Whether the WAL has every write since the cluster was founded.
   private let isFromStart: Bool

@@ -47,7 +47,7 @@ struct IntactLogs {
       // If its disk has lost writes of the database, the tear may hide more: such a WAL vouches for
       // no other voter.
       let vouches = !member.isOwn || dropsVoters
-      // Behind the tear, a commit of the torn entry may be of a later write, and so show an answer.
+      // If a record after the torn entry commits it, its client may have got an answer.
       let mayBeAnswered = log.end == .torn && log.committed.last?.upperBound ?? 0 > log.lastIndex
       return log.end.isKnown && !(mayBeAnswered && isAlone)
         && (!vouches || log.end != .torn || member.database?.isWhole == true)

@@ -206,9 +206,11 @@ package final class ClusterHistory {
   /// - Returns: The reasons; none if no file shows a later write.
   /// - Throws: `FileError` if a file cannot be read.
   package func missing(after index: UInt64, revision: Int64) throws -> [String] {
-    try [missingEntries(after: index), unreadWrites(after: index, revision: revision)].compactMap {
-      $0
-    }
+    try [
+      UnnamedLog(beside: layouts[0], on: files)?.missing(after: index),
+      missingEntries(after: index),
+      unreadWrites(after: index, revision: revision),
+    ].compactMap { $0 }
       + layouts.compactMap { try directory($0).laterDatabase(than: index) }
   }
 

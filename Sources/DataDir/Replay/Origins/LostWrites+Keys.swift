@@ -41,7 +41,7 @@ extension LostWrites {
         key: key,
         revision: at,
         index: index,
-        request: EntryPayload.request(request).describe(),
+        request: EntryPayload.request(request).textWithoutValues,
         observed: at == nil ? "the key is missing" : "the key is as it was before the entry"
       )
     }

@@ -168,7 +168,7 @@ struct LostWrites {
         bucket: bucket,
         key: key,
         index: claim.index,
-        request: EntryPayload.request(claim.request).describe(),
+        request: EntryPayload.request(claim.request).textWithoutValues,
         observed: claim.isThere ? "the \(noun) is still there" : "the \(noun) is missing"
       )
     }

@@ -131,7 +131,9 @@ extension ReplayContext {
         stored: find.stored,
         original: find.original
       )
-      difference.request = try find.original.flatMap { try log.payload(at: $0.place)?.describe() }
+      difference.request = try find.original.flatMap {
+        try log.payload(at: $0.place)?.textWithoutValues
+      }
       return difference
     }
   }

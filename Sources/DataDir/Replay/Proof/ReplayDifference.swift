@@ -43,10 +43,14 @@ package struct ReplayDifference: Equatable, Sendable {
     let replayed = original?.value ?? []
     key = Self.userKey(original == nil ? stored : replayed)
     let isPair = mismatch.kind == .changed
-    let start = isPair ? Self.firstDifference(stored, replayed) : 0
-    observed = mismatch.kind == .missing ? "no row" : Self.text(mismatch.at, stored, from: start)
-    expected = original == nil ? "no row" : Self.text(mismatch.at, replayed, from: start)
-    if isPair, observed == expected { Self.tellApart(stored, replayed, &observed, &expected) }
+    observed = mismatch.kind == .missing ? "no row" : Self.text(mismatch.at, stored)
+    expected = original == nil ? "no row" : Self.text(mismatch.at, replayed)
+    if isPair, let offset = Self.firstDifference(stored, replayed) {
+      observed += ", another value from byte \(offset) on"
+    } else if isPair, observed == expected {
+      observed +=
+        ", with another byte \(zip(stored, replayed).prefix { $0 == $1 }.count) of the row"
+    }
   }
 
   /// Creates a difference between rows of bucket `key`, without their contents.
@@ -80,51 +84,25 @@ package struct ReplayDifference: Equatable, Sendable {
     return .text(value.rawSpan.array(view.key), limit: 256)
   }
 
-  /// Returns the offset of the first difference between the user values of two rows; 0 for none.
-  private static func firstDifference(_ stored: [UInt8], _ replayed: [UInt8]) -> Int {
-    do throws(ProtoError) {
-      let one = stored[try KeyValueView(decoding: stored.rawSpan).value]
-      let other = replayed[try KeyValueView(decoding: replayed.rawSpan).value]
-      return one == other ? 0 : zip(one, other).prefix { $0 == $1 }.count
-    } catch {
-      return 0
-    }
+  /// Returns the offset of the first difference between the user values of two rows; nil for none.
+  private static func firstDifference(_ stored: [UInt8], _ replayed: [UInt8]) -> Int? {
+    guard let own = KeyValueView(ifValid: stored.rawSpan),
+      let theirs = KeyValueView(ifValid: replayed.rawSpan)
+    else { return nil }
+    let (one, other) = (stored[own.value], replayed[theirs.value])
+    return one == other ? nil : zip(one, other).prefix { $0 == $1 }.count
   }
 
-  /// Returns a row in a few words, with its user value from an offset on.
-  private static func text(_ revision: RevisionKey, _ value: [UInt8], from place: Int) -> String {
-    do throws(ProtoError) {
-      let view = try KeyValueView(decoding: value.rawSpan)
-      let key = printable(value.rawSpan.extracting(view.key))
-      if revision.isTombstone { return "a deletion of \(key)" }
-      var text = "a put of \(key), create \(view.createRevision), version \(view.version)"
-      if view.lease != 0 { text += ", lease \(hexadecimal(UInt64(bitPattern: view.lease)))" }
-      let count = view.value.count
-      text += ", \(count == 1 ? "1 byte" : "\(count) bytes")"
-      // Start some bytes before the difference, to show where it is.
-      let start = place > 24 ? place - 8 : 0
-      if start > 0 { text += ", from \(start) on" }
-      let bytes = value.rawSpan.extracting(view.value)
-      return text + " " + printable(bytes.extracting(min(start, count)..<count), limit: 40)
-    } catch {
+  /// Returns a row in a few words; people share reports, so its value is left out.
+  private static func text(_ revision: RevisionKey, _ value: [UInt8]) -> String {
+    guard let view = KeyValueView(ifValid: value.rawSpan) else {
       return "\(value.count) bytes that do not decode"
     }
-  }
-
-  /// Adds the first different byte to the texts of two rows that look the same.
-  private static func tellApart(
-    _ stored: [UInt8],
-    _ replayed: [UInt8],
-    _ observed: inout String,
-    _ expected: inout String
-  ) {
-    let place = zip(stored, replayed).prefix { $0 == $1 }.count
-    observed += ", byte \(place) of the row \(byte(stored, place))"
-    expected += ", byte \(place) of the row \(byte(replayed, place))"
-  }
-
-  private static func byte(_ bytes: [UInt8], _ place: Int) -> String {
-    place < bytes.count ? "0x" + hexadecimal(UInt64(bytes[place]), digits: 2) : "missing"
+    let key = printable(value.rawSpan.extracting(view.key))
+    if revision.isTombstone { return "a deletion of \(key)" }
+    var text = "a put of \(key), create \(view.createRevision), version \(view.version)"
+    if view.lease != 0 { text += ", lease \(hexadecimal(UInt64(bitPattern: view.lease)))" }
+    return text + ", " + counted(view.value.count, "byte")
   }
 }
 
@@ -187,7 +165,7 @@ extension ReplayContext {
         stored: mismatch.kind == .missing ? [] : try stored.value(of: mismatch.at),
         original: original
       )
-      difference.request = try original.flatMap { try log.payload(at: $0.place)?.describe() }
+      difference.request = try original.flatMap { try log.payload(at: $0.place)?.textWithoutValues }
       return difference
     } + others
   }

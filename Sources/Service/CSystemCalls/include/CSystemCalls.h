@@ -3,6 +3,7 @@
 #pragma once
 
 #include <stdint.h>
+#include <sys/xattr.h>
 
 /// Renames a file or directory; with flag 2, `RENAME_EXCHANGE`, exchanges the two atomically.
 int renameat2(int old_directory, const char *old_path, int new_directory, const char *new_path,

@@ -1,4 +1,5 @@
 internal import CLibraries
+internal import CSystemCalls
 internal import Glibc
 
 /// Certificates and settings for many TLS sessions.

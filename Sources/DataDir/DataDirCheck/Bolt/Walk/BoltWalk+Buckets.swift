@@ -183,8 +183,8 @@ extension BoltWalk {
       )
     }
     // The damage of a root bucket is already reported. A server that was killed during its first
-    // start may have created only some buckets.
-    guard isRootWhole, !facts.isUnused else { return }
+    // start may have created only some buckets, and `etcdctl backup` of 3.4 creates only `meta`.
+    guard isRootWhole, !facts.isUnused, found != [EtcdBucket.meta.rawValue] else { return }
     for name in EtcdBucket.names where !found.contains(name) && !unreadableNames.contains(name) {
       let place = Place(file: database.name, bucket: name)
       let isVital = name == EtcdBucket.key.rawValue || name == EtcdBucket.meta.rawValue

@@ -56,6 +56,14 @@ extension BoltWalk {
         expected: "\(meta.highWaterMark) pages of \(size) bytes"
       )
     }
+    if database.isTooLong {
+      add(
+        .fileTooLong,
+        page: page,
+        observed: "\(database.file.byteCount) bytes",
+        expected: "about \(meta.highWaterMark) pages of \(size) bytes"
+      )
+    }
     if meta.freelist != .absent,
       meta.freelist.rawValue < 2 || meta.freelist.rawValue >= meta.highWaterMark.rawValue
     {

@@ -1,11 +1,11 @@
 internal import ByteCoding
 
 /// Excerpts of two values around their first difference.
-package struct ValueExcerpt: Equatable, Sendable {
+struct ValueExcerpt: Equatable, Sendable {
   /// Excerpt of the first value, printable.
-  package var before: String
+  var before: String
   /// Excerpt of the second value, printable.
-  package var after: String
+  var after: String
 
   /// Number of bytes before the first difference.
   private static let leadByteCount = 12
@@ -17,7 +17,7 @@ package struct ValueExcerpt: Equatable, Sendable {
   ///   - after: The second value.
   ///   - limit: Number of bytes shown of each.
   /// - Complexity: O(*n*) in the bytes that are the same
-  package init(_ before: [UInt8], _ after: [UInt8], limit: Int = 48) {
+  init(_ before: [UInt8], _ after: [UInt8], limit: Int = 48) {
     let same = zip(before, after).prefix { $0 == $1 }.count
     var start = same > Self.leadByteCount ? same - Self.leadByteCount : 0
     // Do not cut inside a UTF-8 character.
