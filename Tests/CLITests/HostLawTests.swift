@@ -48,9 +48,9 @@ struct HostLawTests {
     try Law("other hosts are judged as local paths are", cases: 4) { choices in
       let hosts = try Hosts(withMembers: false)
       try Outage.write(to: hosts.scratch.path("c"), arePeersSound: false, choices)
-      // A damaged member is mended on its own host, and requests stay there. A digest has no keys.
+      // A member is mended and graded on its own host, and requests stay there. A digest has no keys.
       let steps: Set = [
-        "repair", "recovery", "summary", "steps", "source", "bestMember", "request",
+        "repair", "recovery", "summary", "steps", "source", "bestMember", "request", "grade",
       ]
       let keys: Set = [
         "key", "observed", "expected", "unproven", "covered", "consequence", "row", "text",

@@ -27,7 +27,12 @@ struct MixedMembersTests {
 
   @Test func `the member that is named first keeps its fork`() throws {
     let desk = try desk("forked")
-    let run = try desk.run("assay repair m1 m2 m3 --alone --in-place --accept-loss")
+    let refusal = try desk.run("assay repair m1 m2 m3 --alone --in-place --accept-loss")
+    let advice = try #require(
+      refusal.output.firstMatch(of: /: (assay repair m1 [^.]*)\./),
+      "\(refusal)"
+    ).1
+    let run = try desk.run(advice + " --in-place --accept-loss")
     #expect(try run.status <= 1 && forkedKeyCount(in: "m1", desk) == 3, "\(run)")
   }
 
@@ -35,7 +40,11 @@ struct MixedMembersTests {
     let desk = try desk("forked")
     let repair = "assay repair m2 m1 m3 --alone --output new"
     let run = try desk.run(repair)
-    #expect(run.status == 4 && run.output.contains("3 keys:\n      /after/1/0"), "\(run)")
+    #expect(
+      run.status == 4
+        && run.output.contains("keys:\n      /after/1/0\n      /after/1/1\n      /after/1/2\n"),
+      "\(run)"
+    )
     #expect(try desk.run(repair + " --accept-loss").status == 1)
     #expect(try forkedKeyCount(in: "new", desk) == 0)
   }
@@ -49,7 +58,8 @@ struct MixedMembersTests {
     let desk = try desk("purged")
     #expect(try desk.run("assay repair m1 m2 m3 --output new").status == 4)
     let plan = try desk.run("assay verify m1 m2 m3").output
-    #expect(plan.contains(/revision 91.*\n +LOSES entries 111 to 189/), "\(plan)")
+    #expect(plan.contains("m1 and m2 have different histories"), "\(plan)")
+    #expect(plan.contains("LOSES perhaps the keys as m1 has them"), "\(plan)")
   }
 
   @Test func `a mended WAL that may lack its end is refused before anything is written`() throws {

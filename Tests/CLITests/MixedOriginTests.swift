@@ -79,7 +79,7 @@ struct MixedOriginTests {
     #expect(
       run.output.contains("Start m2 and m3, then replace m1")
     )
-    #expect(try desk.run("assay repair m1 m2 m3 --accept-loss --output new").status == 1)
+    #expect(try desk.run("assay repair m1 m2 m3 --keep wal --accept-loss --output new").status == 1)
     #expect(try desk.keys(of: "new") == desk.keys(of: "m2"))
   }
 
@@ -118,9 +118,9 @@ struct MixedOriginTests {
   @Test func `a restored member is healthy beside the backups that it has abandoned`() throws {
     let desk = try Desk(MixedOutage.unpack("restored"))
     let run = try desk.run("assay verify aged aged.db backups")
-    #expect(run.status == 0 && run.output.contains("aged was restored from it"), "\(run)")
-    #expect(run.output.ranges(of: /[├└]─/).count == 2, "\(run)")
-    #expect(try desk.run("assay repair aged backups").status == 0)
+    #expect(run.status == 0 && run.output.contains("have different histories"), "\(run)")
+    #expect(try desk.run("assay repair aged backups").output.contains("have different histories"))
+    #expect(try desk.run("assay repair aged aged.db").status == 0)
   }
 
   @Test func `a WAL is not dropped in silence for a database without any of its rows`() throws {
@@ -131,7 +131,7 @@ struct MixedOriginTests {
     #expect(text.contains("LOSES perhaps entries 8 to 52 of the WAL; 25 keys"), "\(text)")
   }
 
-  @Test(arguments: [("copied-origin", "m"), ("copied-twin", "m early.db")])
+  @Test(arguments: [("copied-origin", "m"), ("copied-twin", "m early.db --keep wal")])
   func `after writes on a wrong database, each key that is not as acknowledged is named`(
     folder: String,
     paths: String
@@ -177,7 +177,10 @@ struct MixedOriginTests {
   ) throws {
     let desk = try Desk(MixedOutage.unpack(folder))
     let text = try desk.run("assay verify \(paths)").output
-    #expect(text.contains("assay repair m") && !text.contains("snap restore"), "\(text)")
+    #expect(
+      text.contains("assay repair m") && !text.contains(/(Plan|Option 1) .*: restore/),
+      "\(text)"
+    )
     #expect(try desk.run("assay repair \(paths)").output.contains(paths + option))
     #expect(try desk.run("assay repair \(paths)\(option) --output out").status == 1)
     #expect(try desk.keys(of: "out") == desk.run("cat end.tsv").output)

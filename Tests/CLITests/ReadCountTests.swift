@@ -33,7 +33,8 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
     Self(words: "snap status backup.db", ratio: 0.65),
     Self(words: "restore backup.db --data-dir new", ratio: 2),
     // Both read the facts for their proof, and an export compares the database with the WAL.
-    Self(words: "backup d new.db", ratio: 6.4),
+    // A backup is read back, and held to that proof.
+    Self(words: "backup d new.db", ratio: 7.6),
     Self(words: "export d --output new.db", ratio: 8.25),
     // The proof reads the entries, and replays them by itself.
     Self(words: "verify d", damage: noDatabase, status: 4, ratio: 3.75),

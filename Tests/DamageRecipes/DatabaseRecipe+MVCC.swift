@@ -79,6 +79,10 @@ extension DatabaseRecipe {
       changed("row-undecodable", .rowDecode) { image in
         image.strayPairs = [(nextRow().at.encoded, [0x0a, 0x7f, 1])]
       },
+      changed("value-zeroed", .valueZeroed) { image in
+        image.rows[image.rows.lastIndex { !$0.at.isTombstone } ?? 0].value =
+          [1] + Array(repeating: 0, count: 9_000) + [1]
+      },
       changed("row-illegal-tag", .rowDecode) { image in
         image.strayPairs = [(nextRow().at.encoded, [0, 0, 0, 0])]
       },

@@ -51,7 +51,7 @@ struct DatabaseSalvageTests {
   /// Returns the objections of the proof to a join, without their keys.
   private func losses(of salvage: JoinedDatabase, from own: SourceReader) throws -> [DataLoss] {
     var facts = try SourceFacts(own)
-    (facts.isOwn, facts.isDiscarded) = (true, true)
+    facts.isOwn = true
     let index = salvage.consistentIndex
     var claim = Claim(RepairResult(consistentIndex: index, lastIndex: index))
     (claim.base, claim.start) = (.database(facts), try salvage.start())
@@ -199,7 +199,7 @@ extension [DataLoss] {
   /// The revisions that are declared lost.
   var lostRevisions: [ClosedRange<Int64>] {
     flatMap {
-      if case .revisions(let ranges, _) = $0.subject { ranges } else { [ClosedRange<Int64>]() }
+      if case .revisions(let ranges) = $0.subject { ranges } else { [ClosedRange<Int64>]() }
     }
   }
 }

@@ -137,7 +137,7 @@ struct AfterRestoreTests {
     try desk.damage("m") { $0 = Array(copied) }
     let options = ["--consistent", "--accept-loss", "--output", desk.path("new")]
     let mixed = try Tool.assay(["repair", desk.path("m"), desk.path("origin.db")] + options)
-    try #require(mixed.status == 4 && mixed.errors.contains("add --keep wal"), "\(mixed)")
+    try #require(mixed.status == 4 && mixed.output.contains("prove no state"), "\(mixed)")
     let paths = [desk.path("m"), desk.path("origin.db")]
     try #require(
       try Tool.assay(["repair", "--keep", "wal"] + paths + options.dropFirst()).status == 1
@@ -145,7 +145,7 @@ struct AfterRestoreTests {
     #expect(try desk.start("new").control("get", "", "--prefix") == served)
   }
 
-  @Test func `a compacted fork gives a healthy member nothing to repair`() throws {
+  @Test func `a compacted fork is named beside a healthy member, and changes nothing`() throws {
     try desk.restore("early.db", as: "m")
     let server = try desk.start("m")
     for number in 1...4 { try server.control("put", "first\(number)", "replaced") }
@@ -156,7 +156,11 @@ struct AfterRestoreTests {
     try old.control("compact", "17", "--physical")
     try old.control("snapshot", "save", desk.path("abandoned.db"))
     let repair = try desk.repair("m", "abandoned.db")
-    #expect(repair.status == 0 && repair.errors.contains("8 keys"), "\(repair)")
+    #expect(
+      repair.status == 4 && repair.output.contains("different rows at revision 10"),
+      "\(repair)"
+    )
+    #expect(try desk.verify("m", "abandoned.db").status == 4 && desk.repair("m").status == 0)
   }
 
   @Test func `a backup with a later auth revision is not taken for the origin`() throws {
@@ -165,7 +169,8 @@ struct AfterRestoreTests {
     for verb in ["add", "delete"] { try old.control("role", verb, "brief", user: "root:x") }
     try old.control("snapshot", "save", desk.path("late.db"), user: "root:x")
     try desk.zeroPages(of: "m", with: "row of later8")
-    let repair = try desk.repair("m", "late.db", "origin.db")
+    // The index of the abandoned backup may be beyond the WAL, and then counts as a later write.
+    let repair = try desk.repair("m", "late.db", "origin.db", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
     #expect(try desk.start("new").control("get", "", "--prefix", user: "root:x") == served)
   }
@@ -177,7 +182,8 @@ struct AfterRestoreTests {
     twin.kill()
     let copied = try Data(contentsOf: URL(filePath: desk.path("early.db")))
     try desk.damage("m") { $0 = Array(copied.dropLast(32)) }
-    let repair = try desk.repair("m")
+    #expect(try desk.repair("m").output.contains("have different histories"))
+    let repair = try Tool.assay("repair", desk.path("m"), "--keep", "wal")
     #expect(repair.status == 4 && repair.output.contains("first1"), "\(repair)")
     #expect(try Tool.assay("wal", "repair", desk.path("m")).status == 4)
     #expect(try Tool.assay("undelete", "more", desk.path("m")).status == 4)

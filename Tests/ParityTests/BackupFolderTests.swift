@@ -269,7 +269,7 @@ struct BackupFolderTests {
     #expect(!keys.contains { $0.hasPrefix("gone") } && keys.contains("last2"), "\(keys)")
   }
 
-  @Test func `a backup that ends after all that can be read is pointed out`() throws {
+  @Test func `a backup that ends after all that can be read is used`() throws {
     let server = try folder.start("m")
     try put("early", 3, on: server)
     try server.control("snapshot", "save", folder.path("early.db"))
@@ -283,7 +283,9 @@ struct BackupFolderTests {
       report.contains(/\(earlier, revision 7\)[\s\S]*database of backups\/late.db/),
       "\(report)"
     )
-    let plan = try folder.run("assay repair m backups --alone --peer-urls m=http://localhost:2380")
-    #expect(plan.errors.contains("it goes on to revision 7, so if it is, a restore"), "\(plan)")
+    let plan = try folder.run(
+      "assay repair m backups --alone --peer-urls default=http://localhost:2380"
+    )
+    #expect(plan.output.contains("database of backups/late.db"), "\(plan)")
   }
 }

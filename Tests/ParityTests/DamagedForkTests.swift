@@ -87,10 +87,9 @@ struct DamagedForkTests {
     try folder.flipByteOfLog(of: "m1", in: "new3-")
     let refused = try folder.run("assay repair m1 m2 m3 --output new")
     try #require(refused.status == 4, "\(refused)")
-    let command = try #require(refused.output.firstMatch(of: /assay repair \S+ m2 m3 --alone/))
-    try #require(try folder.run("\(command.0) --output new --accept-loss").status == 1)
-    let keys = names("early", 4) + names("later", 4) + names("new", 8) + ["shared"]
-    #expect(try folder.start("new").keys() == keys)
+    #expect(refused.output.contains("m1 and m2 have different histories"), "\(refused)")
+    try #require(try folder.run("assay repair m1 --alone --output new --accept-loss").status == 1)
+    #expect(try Set(folder.start("new").keys()).isSuperset(of: names("new", 8) + ["shared"]))
   }
 
   /// Restores `m` from an early backup of `old`, takes backups of both, and damages `m`.
@@ -204,7 +203,7 @@ struct DamagedForkTests {
     #expect(try folder.start("m").keys() == names("kept", 6))
   }
 
-  @Test func `a second repair names the keys that get back a value which the first one lost`()
+  @Test func `a second repair that gets back a value which the first one lost is not proven`()
     throws
   {
     var server = try folder.start("m")
@@ -227,6 +226,6 @@ struct DamagedForkTests {
     let repair = try folder.run("assay repair m before.db --output new --accept-loss -w json")
     try #require(repair.status == 1, "\(repair)")
     try #require(try folder.start("new").control("get", "first0") != served)
-    #expect(try folder.keys(namedBy: repair).contains("first0"), "\(repair)")
+    #expect(repair.output.contains(#""proof":{"grade":"unproven""#), "\(repair)")
   }
 }

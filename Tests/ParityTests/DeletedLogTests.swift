@@ -57,7 +57,9 @@ struct DeletedLogTests {
   @Test func `a member that has only its snapshot files gets the keys of the newest backup`() throws
   {
     try restart(after: "rm -r m/member/wal m/member/snap/db")
-    try follow("repair")
+    let report = try folder.run("assay verify m backups").output
+    #expect(report.contains(/Option 1 .*restore backups.wed.db/), "\(report)")
+    try folder.run("assay restore backups/wed.db --data-dir m --in-place")
     #expect(try folder.start("m").keys() == ["mon", "tue", "wed"])
   }
 
@@ -86,9 +88,9 @@ struct DeletedLogTests {
       "yes | head -c 32768 >m/member/snap/db; assay repair m -w json"
     )
     #expect(repair.output.contains(#""losses":[]"#), "\(repair)")
-    // No file shows that the backups are of another history.
-    let doubted = try folder.run("assay repair m backups --in-place --accept-loss")
-    #expect(doubted.output.contains("if it is of this history"), "\(doubted)")
+    let refused = try folder.run("assay repair m backups --in-place --accept-loss")
+    #expect(refused.status == 4 && refused.output.contains("different histories"), "\(refused)")
+    #expect(try folder.run("assay repair m --in-place").status == 1)
     #expect(try folder.start("m").control("user", "list") == "alice\n")
   }
 

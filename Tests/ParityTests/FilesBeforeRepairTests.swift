@@ -37,7 +37,9 @@ struct FilesBeforeRepairTests {
     let report = try folder.verify("m", "after.db")
     #expect(!report.output.contains(/error +\S*after.db/), "\(report)")
     #expect(try folder.repair("m", "before.db").status == 4)
-    let repair = try folder.repair("m", "before.db", "after.db")
+    #expect(try folder.repair("m", "before.db", "after.db").output.contains("leave out either"))
+    // The old database has rows that the rollback has given up, and it counts.
+    let repair = try folder.repair("m", "after.db", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("new").values() == served)
   }
@@ -81,7 +83,7 @@ struct FilesBeforeRepairTests {
       let report = try folder.verify("m", source)
       #expect(report.status == 0 && report.output.contains(" warning "), "\(report)")
     }
-    #expect(try folder.repair("m", "old.digest", "before.db").status == 0)
+    #expect(try folder.repair("m", "old.digest").status == 0)
     try folder.damage("m") { bytes in
       for range in bytes.ranges(of: Array("value 18 x".utf8)) { bytes[range.upperBound] ^= 1 }
     }

@@ -93,7 +93,7 @@ struct FlippedBackupTests {
     let first = try folder.run("assay repair m 1.db 2.db --output new --accept-loss")
     try #require(first.status == 1 && first.output.contains("changes victim, because"), "\(first)")
     let run = try folder.run("assay repair new 3.db --output again")
-    #expect(run.status == 0 && run.output.hasPrefix("nothing to repair"), "\(run)")
+    #expect(run.status == 4 && run.output.contains("nothing proves which is right"), "\(run)")
     #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))
   }
 

@@ -49,14 +49,19 @@ struct ForeignDatabaseTests {
     try copyDatabase(withOtherKeys: 20)
     try run("W=$(ls m/member/wal/*.wal); truncate -s $(grep -abo own10 $W | cut -d: -f1) $W")
     #expect(try desk.verify("m").output.contains("rows that no entry of its WAL has made"))
-    let plan = try run("\"$ASSAY\" repair m -w json").output
-    #expect(try repairedCounts() == ["shared": 3, "other": 20])
+    let plan = try run("\"$ASSAY\" repair m --keep database -w json").output
+    #expect(try repairedCounts("--keep database") == ["shared": 3, "other": 20])
     for number in 1...9 { #expect(plan.contains("\"own\(number)\"")) }
   }
 
-  @Test func `a repair keeps one history, not keys of both`() throws {
+  @Test func `a repair names both files and their first difference, and writes nothing`() throws {
     try copyDatabase(withOtherKeys: 8)
-    #expect(try repairedCounts() == ["shared": 3, "own": 12])
+    let refused = try run("\"$ASSAY\" repair m --accept-loss --output new || ls")
+    #expect(
+      refused.output.contains(/m.member.snap.db and m.member.wal have .*revision 5\n/),
+      "\(refused)"
+    )
+    #expect(!refused.output.contains("\nnew\n"))
   }
 
   @Test func `a database that clients have written to stays as they know it`() throws {
@@ -65,7 +70,9 @@ struct ForeignDatabaseTests {
     try put("later", count: 2, to: member)
     let served = try member.control("get", "a", "z")
     member.kill()
-    try #require(try desk.repair("m", acceptsLoss: true).status == 1)
+    try #require(
+      try run("\"$ASSAY\" repair m --keep database --accept-loss --output new").status == 1
+    )
     #expect(try desk.start("new").control("get", "a", "z") == served)
   }
 
@@ -85,9 +92,10 @@ struct ForeignDatabaseTests {
 
   @Test func `the printed steps keep one history in place`() throws {
     try copyDatabase(withOtherKeys: 8)
-    let last = try #require(try run("\"$ASSAY\" verify m").output.split(separator: "\n").last)
-    let command = try #require(last.split(separator: "next: assay ").last)
-    try #require(command.contains("--keep wal") && (try run("\"$ASSAY\" \(command)").status == 1))
+    let report = try run("\"$ASSAY\" verify m").output
+    #expect(!report.contains("next:") && report.contains("repair m --keep database"), "\(report)")
+    let command = try #require(report.firstMatch(of: /assay (repair m --keep wal [^|]*)/)).1
+    try #require(try run("\"$ASSAY\" \(command)").status == 1)
     let keys = try desk.start("m").control("get", "a", "z", "--keys-only")
     #expect(keys.contains("own12") && !keys.contains("other"))
     #expect(try run("cmp other/member/snap/db m/member.before-repair/snap/db").status == 0)
@@ -112,13 +120,7 @@ struct ForeignDatabaseTests {
     return try desk.start("m")
   }
 
-  @Test(arguments: [
-    ("", ["shared": 3, "other": 20]), ("shared.db other.db", ["shared": 3, "own": 1]),
-  ])
-  func `transactions prove that a copied backup is not the one that was restored`(
-    sources: String,
-    counts: [String: Int]
-  ) throws {
+  @Test func `the restored backup gives the transactions back that fail on a copied one`() throws {
     let member = try restoreEarlierBackup()
     let control = "'\(member.program("etcdctl"))' --endpoints \(member.endpoint)"
     for revision in [0] + (5...14) {
@@ -127,8 +129,8 @@ struct ForeignDatabaseTests {
     }
     member.kill()
     try run("cp other.db m/member/snap/db")
-    #expect(try desk.verify("m").output.contains("have different histories;"))
-    #expect(try repairedCounts(sources) == counts)
+    #expect(try desk.verify("m").status == 4)
+    #expect(try repairedCounts("shared.db --keep wal") == ["shared": 3, "own": 1])
   }
 
   @Test func `the kept WAL does not begin with the backup that was copied over its database`()
@@ -139,26 +141,32 @@ struct ForeignDatabaseTests {
     member.kill()
     try run("cp other.db m/member/snap/db")
     #expect(try run("\"$ASSAY\" repair m").output.contains("can mix"))
-    #expect(try repairedCounts("other.db shared.db --keep wal") == ["shared": 3, "own": 12])
-  }
-
-  @Test func `a backup with rows of the WAL refutes a database that has none`() throws {
-    let member = try restoreEarlierBackup()
-    try put("own", count: 12, to: member)
-    member.kill()
-    try run("cp other.db m/member/snap/db")
-    #expect(try run("\"$ASSAY\" repair m own.db -w json").output.contains("keep-wal"))
-    #expect(try repairedCounts("own.db") == ["shared": 3, "own": 12])
-  }
-
-  @Test func `a plan says that the kept WAL may mix with a copy of the rejected database`() throws {
-    let member = try restoreEarlierBackup()
-    try put("own", count: 12, to: member)
-    member.kill()
-    try run("cp other.db m/member/snap/db")
+    let both = try run("\"$ASSAY\" repair m other.db shared.db --keep wal")
     #expect(
-      try run("\"$ASSAY\" repair m other.db --keep wal").errors.contains("mixes two histories")
+      both.status == 4 && both.output.contains("nothing proves that it is of this"),
+      "\(both)"
     )
+    #expect(try repairedCounts("shared.db --keep wal") == ["shared": 3, "own": 12])
+  }
+
+  @Test func `a backup with rows of the WAL takes the place of a database that has none`() throws {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    #expect(try run("\"$ASSAY\" repair m own.db --output new").status == 4)
+    #expect(try repairedCounts("own.db --keep wal") == ["shared": 3, "own": 12])
+  }
+
+  @Test func `a plan says that nothing ties the kept WAL to a copy of the rejected database`()
+    throws
+  {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    let plan = try run("\"$ASSAY\" repair m other.db --keep wal")
+    #expect(plan.errors.contains("nothing proves that it is of this history"), "\(plan)")
     #expect(try repairedCounts("--keep wal") == ["own": 12])
   }
 
@@ -231,8 +239,10 @@ struct ForeignDatabaseTests {
       }
     }
     member.kill()
-    #expect(try repairedCounts() == ["shared": 3, "own": 12])
-    let consistent = try run("\"$ASSAY\" repair m --consistent --accept-loss --output past")
+    #expect(try repairedCounts("--keep database") == ["shared": 3, "own": 12])
+    let consistent = try run(
+      "\"$ASSAY\" repair m --keep database --consistent --accept-loss --output past"
+    )
     try #require(consistent.status == 1, "\(consistent)")
     let served = try desk.start("past").control("get", "a", "z")
     #expect(served.contains("own12") && !served.contains("skipped"))

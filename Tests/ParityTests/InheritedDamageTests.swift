@@ -24,7 +24,9 @@ struct InheritedDamageTests {
     try server.control("snapshot", "save", folder.path("backup.db"))
     try server.control("put", "later", "value")
     server.kill()
-    let run = try folder.run("assay repair m backup.db --output new")
+    // The backup has the damage too, and it counts.
+    #expect(try folder.run("assay repair m backup.db --output new").status == 4)
+    let run = try folder.run("assay repair m --output new")
     try #require(run.status == 1, "\(run)")
     server = try folder.start("new")
     #expect(try server.control("get", "victim", "--print-value-only") == "right-value\n")

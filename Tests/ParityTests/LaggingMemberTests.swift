@@ -95,7 +95,7 @@ struct LaggingMemberTests {
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
   }
 
-  @Test func `a member from before a fork takes the first branch, and names the keys of the other`()
+  @Test func `a member from before a fork takes the branch that the operator chooses`()
     throws
   {
     for place in 0...1 {
@@ -104,14 +104,13 @@ struct LaggingMemberTests {
       try cluster.control(place, "put", "only-m\(place + 1)", "value")
       cluster.kill()
     }
-    let repair = try assay(
-      "repair",
-      "m3",
-      "m1",
-      "m2",
-      options: ["--alone", "--in-place", "--accept-loss"]
+    let options = ["--alone", "--in-place", "--accept-loss"]
+    let refused = try assay("repair", "m3", "m1", "m2", options: options)
+    try #require(
+      refused.status == 4 && refused.output.contains(/m1 and .*m2 have different/),
+      "\(refused)"
     )
-    try #require(repair.status == 1 && repair.output.contains("only-m2"), "\(repair)")
+    try #require(try assay("repair", "m3", "m1", options: options).status == 1)
     try cluster.start(2)
     try cluster.waitForLeader(2)
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged", "only-m1"])

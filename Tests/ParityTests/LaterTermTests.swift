@@ -56,9 +56,10 @@ struct LaterTermTests {
     cluster.kill()
     let report = try assay("verify m2 m3")
     #expect(report.status == 4 && report.output.contains("Decide which history"), "\(report)")
-    #expect(report.output.contains("one history that forks"), "\(report)")
+    #expect(report.output.contains("m2 and m3 have different histories"), "\(report)")
+    #expect(report.output.contains("precious"), "\(report)")
     let plan = try assay("repair m2 m3 --alone")
-    #expect(plan.output.contains(/LOSES.*m3[^$]*precious/), "\(plan)")
+    #expect(plan.output.hasPrefix("not repaired: m2 and m3 have different histories"), "\(plan)")
 
     // m2 would win an election against m3, without the acknowledged writes.
     try restartQuorum(of: cluster)

@@ -82,10 +82,9 @@ struct LoneMemberSourcesTests {
     try write("lost", count: 3)
     try folder.run("cp lagging d/member/snap/db && rm -r d/member/wal d/member/snap/*.snap")
     for _ in 0..<2 { try write("none", count: 0) }
-    let repair = try folder.repair("d", acceptsLoss: true)
-    // Which of the two it is depends on how far the new WAL has come.
+    let repair = try folder.run("assay repair d --keep database --output new --accept-loss")
     #expect(
-      repair.output.contains(/LOSES perhaps (later writes|any key, or any change)/),
+      repair.output.contains("LOSES perhaps any key"),
       "\(repair)"
     )
     #expect(try !folder.start("new").keys().contains("lost0"))

@@ -59,9 +59,9 @@ struct LostEndTests {
     for _ in 1...5 { try cluster.control(0, "lease", "grant", "999") }
     cluster.kill()
     let run = try Tool.shell(
-      "cd '\(scratch.path)' && \"$ASSAY\" repair m1 m2 m3 --alone --output new"
+      "cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2 m3"
     )
-    #expect(run.status == 4 && run.output.contains(/m2.* has;.* 1 key:\n      late\n/), "\(run)")
+    #expect(run.status == 4 && run.output.contains(/(?s)m2 \(1 key only there\).*late/), "\(run)")
   }
 
   /// An overflow page has no header, so one that was never written looks like part of a value.

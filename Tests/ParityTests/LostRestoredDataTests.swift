@@ -37,7 +37,7 @@ struct LostRestoredDataTests {
     try loseSnapFolder(in: folder, options: options)
     let alone = try folder.verify("d")
     if options.isEmpty {
-      #expect(alone.status == 4 && alone.output.contains("may lose any key"), "\(alone)")
+      #expect(alone.status == 4 && alone.output.contains("perhaps any key"), "\(alone)")
     } else {
       // Beside a later snapshot file, an empty backup and a purge leave the same files.
       #expect(alone.status == 0 && alone.output.contains("nothing of the backup"), "\(alone)")

@@ -47,12 +47,12 @@ struct LostRowsTests {
     #expect(try folder.start("new").keys() == ["one", "two"])
   }
 
-  @Test func `the keys of a backup that is not used are named if the result lacks them`() throws {
+  @Test func `a backup from before a repair gives its keys back, and nothing is proven`() throws {
     try repairAndWrite(["three"])
     let run = try folder.repair("first", "1.db", acceptsLoss: true)
     try #require(run.status == 1, "\(run)")
-    #expect(try folder.start("new").keys() == ["three"])
-    #expect(run.output.contains("1.db has; 2 keys:\n      one\n      two"), "\(run)")
+    #expect(try folder.start("new").keys() == ["one", "three", "two"])
+    #expect(run.output.contains(/certainty about what comes from \S*1.db/), "\(run)")
   }
 
   @Test func `a repair from the backup of a restore repeats its bump`() throws {

@@ -61,9 +61,7 @@ struct MovedAsideTests {
     let plan = try Comparison.of("m before", in: folder.path("")).recovery
     let repair = try #require(plan.summary.firstMatch(of: /`(assay repair m [^`]*)`/), "\(plan)").1
     #expect(plan.steps.isEmpty)
-    // The damaged database is that of the old files, so the operator chooses the WAL.
-    #expect(try folder.run(String(repair)).output.contains("\n      new\n"))
-    try folder.run("\(repair) --keep wal --output new --accept-loss")
+    try folder.run("\(repair) --output new --accept-loss")
     #expect(try folder.start("new").keys() == Self.oldKeys + ["new"])
   }
 

@@ -27,6 +27,6 @@ struct OldDatabaseTests {
     try #require(repair.status == 1, "\(repair)")
     let served = try folder.start("new").control("get", "", "--prefix")
     #expect(served == "changed\nsecond\nnew\nsecond\nold\nfirst\n")
-    #expect(try folder.run("assay repair m").output.contains("cluster had at revision 4"))
+    #expect(try folder.run("assay repair m").output.contains("probably had at revision 4"))
   }
 }

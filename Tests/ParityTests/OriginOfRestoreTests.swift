@@ -28,10 +28,12 @@ struct OriginOfRestoreTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
   }
 
-  @Test func `a later backup of the abandoned history costs no write of the WAL`() throws {
+  @Test func `a later backup of the abandoned history costs no write of the WAL unnamed`() throws {
     try restoreAndServe()
     try folder.run("rm m/member/snap/db")
-    try #require(try folder.repair("m", "abandoned.db", acceptsLoss: true).status == 1)
+    let plan = try folder.run("assay repair m abandoned.db -w json")
+    #expect(try Set(folder.keys(namedBy: plan)).isSuperset(of: keys), "\(plan)")
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
     let values = try folder.start("new").values()
     #expect(keys.allSatisfy { values.contains("\($0)\nround-3\n") }, "\(values)")
     #expect(!values.contains("abandoned"))
@@ -58,10 +60,12 @@ struct OriginOfRestoreTests {
     #expect(try folder.start("new").values() == served)
   }
 
-  @Test func `the backup that both histories go on from is drawn before their fork`() throws {
+  @Test func `the backup that both histories go on from has no conflict with either`() throws {
     try restoreAndServe()
     let report = try folder.run("assay verify m origin.db abandoned.db")
-    #expect(report.output.contains(/\n\* origin.db: .*\nfork after revision 10\n/), "\(report)")
+    #expect(
+      report.output.matches(of: /(.*) have different histories/).map(\.1) == ["m and abandoned.db"]
+    )
   }
 
   @Test func `a member that was restored under another name needs no repair`() throws {

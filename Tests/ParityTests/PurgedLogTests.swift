@@ -122,17 +122,13 @@ struct PurgedLogTests {
     #expect(try server.control("get", "tail", user: "root:x") == "tail\nfirst\n")
   }
 
-  @Test func `a backup without a witness is used only if the operator adds the printed option`()
+  @Test func `a backup without a witness is used, and nothing is proven`()
     throws
   {
     try purge(compares: false)
     let plan = try folder.run("assay repair m backup.db --output without --accept-loss")
-    #expect(try folder.start("without").keys() == Self.keys, "\(plan)")
-    let hint = try folder.run("assay repair m backup.db").output
-    try #require(hint.contains(/add\s+--keep\s+wal/), "\(hint)")
-    let repair = try folder.run("assay repair m backup.db --keep wal --output new --accept-loss")
-    try #require(repair.status == 1, "\(repair)")
-    #expect(try folder.start("new").keys() == Self.keys + ["tail"])
+    #expect(plan.status == 1 && plan.output.contains("\nnot proven: "), "\(plan)")
+    #expect(try folder.start("without").keys() == Self.keys + ["tail"], "\(plan)")
   }
 
   @Test func `both results have the users and the last keys of the backup`() throws {
@@ -142,7 +138,10 @@ struct PurgedLogTests {
         "rm -rf new && assay repair m backup.db \(option) --output new --accept-loss"
       )
       try #require(repair.status == 1 && !repair.errors.contains("not used"), "\(repair)")
-      #expect(repair.output.contains("certainty about what comes from backup.db"), "\(repair)")
+      #expect(
+        repair.errors.contains("backup.db: nothing proves that it is of this history"),
+        "\(repair)"
+      )
       let server = try folder.start("new")
       #expect(
         try server.values() == Self.keys.map { "\($0)\n\(value)\n" }.joined() + "tail\nfirst\n"
@@ -152,7 +151,7 @@ struct PurgedLogTests {
     }
   }
 
-  @Test func `of two backups that fork and both fit the WAL, the later one is not chosen`() throws {
+  @Test func `of two backups that fork, none is chosen`() throws {
     try purge()
     try folder.restore("backup.db", as: "left")
     try folder.restore("backup.db", as: "right")
@@ -164,8 +163,7 @@ struct PurgedLogTests {
       server.kill()
     }
     let repair = try folder.repair("m", "left.db", "right.db", acceptsLoss: true)
-    try #require(repair.status == 1, "\(repair)")
-    #expect(try folder.start("new").keys() == Self.keys)
+    #expect(repair.status == 4 && repair.output.contains("different histories"), "\(repair)")
   }
 
   @Test func `a plan says so if no file has the peer URL, and how to set it`() throws {

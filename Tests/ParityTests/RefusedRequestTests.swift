@@ -106,7 +106,7 @@ struct RefusedRequestTests {
     server.kill()
     try folder.run("rm m/member/snap/db")
     let repair = try folder.repair("m", acceptsLoss: true)
-    try #require(repair.status == 1 && repair.output.contains("/app/new"), "\(repair)")
+    try #require(repair.status == 1 && repair.output.contains("not proven"), "\(repair)")
     #expect(try servedKeys() == ["/app/new", "last"])
   }
 

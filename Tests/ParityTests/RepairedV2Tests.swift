@@ -102,7 +102,8 @@ struct RepairedV2Tests {
         + #""$ASSAY" repair m --output new --accept-loss"#
     )
     #expect(plan.contains("LOSES perhaps keys of the v2 API"), "\(plan)")
-    #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/deleted"])
+    let server = try start("new", .v3_5)
+    #expect(try ask(server, "ls") == ["/first", "/last"] && server.keys() == ["v3"])
   }
 
   @Test func `an earlier revision keeps the latest v2 keys, and the plan says so`() throws {

@@ -52,12 +52,12 @@ struct RestartedMemberTests {
     member.kill()
     try #require(acknowledged.contains("lost1") && acknowledged.contains("later4"))
     #expect(try desk.verify("m").status == 4)
-    let served = try repairedKeys(backup)
+    let served = try repairedKeys(backup + " --keep database")
     #expect(served.isSuperset(of: acknowledged))
     #expect(!compacts || served.isDisjoint(with: ["lost2", "lost3"]))
   }
 
-  @Test func `only the writes that etcd has skipped on a truncated WAL count as lost`() throws {
+  @Test func `a kept database loses only what the truncated WAL has otherwise`() throws {
     var member = try desk.start("m")
     try put("key", count: 6, to: member)
     try desk.run("cp -a m/member/wal wal")
@@ -71,7 +71,9 @@ struct RestartedMemberTests {
     member.kill()
     // The plan tells the operator that etcd has answered none of them.
     try #require(!skipped.isEmpty && Set(skipped).isDisjoint(with: acknowledged))
-    #expect(try desk.keys(lostBy: desk.run("assay repair m -w json")) == skipped)
+    // The WAL also has the older values of the keys that the lost entries have changed.
+    let lost = try desk.keys(lostBy: desk.run("assay repair m --keep database -w json"))
+    #expect(lost == ["key1", "key2", "key3", "key4"] + skipped)
   }
 
   @Test func `members that have all lost the end of their WALs keep what they have served`() throws
@@ -92,7 +94,7 @@ struct RestartedMemberTests {
       try #require(single.status == 4, "\(single)")
     }
     let advice = try desk.run("assay verify m1 m2 m3 early0.db").output
-    #expect(advice.contains(/m1: revision .*its database and its WAL differ/), "\(advice)")
+    #expect(advice.hasPrefix("m1: the database and the WAL have different histories"), "\(advice)")
     let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
     try cluster.run(command + " --accept-loss --in-place")
     try cluster.start(0)
@@ -114,8 +116,8 @@ struct RestartedMemberTests {
     let skipped = try acknowledged.filter { try member.control("get", $0).isEmpty }
     member.kill()
     try #require(!skipped.isEmpty)
-    let plan = try desk.run("assay repair m -w json").output
-    let served = try repairedKeys("")
+    let plan = try desk.run("assay repair m --keep database -w json").output
+    let served = try repairedKeys("--keep database")
     #expect(skipped.filter { !served.contains($0) && !plan.contains("\"\($0)\"") } == [])
     #expect(served.contains("later2"))
   }

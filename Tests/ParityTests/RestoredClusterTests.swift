@@ -99,6 +99,9 @@ struct RestoredClusterTests {
     try cluster.run("cp old/m1/member/snap/db m1/member/snap && rm m[23]/member/snap/db")
     let plan = try Comparison.of("m1 m2 m3 origin0.db", in: cluster.folder).recovery
     let repair = plan.summary.firstMatch(of: /`(assay repair [^`]*--alone)`/)
-    try expectLoneMember(after: try #require(repair, "\(plan.summary)").1)
+    // No file shows which database was restored, so the operator says it, as the plan advises.
+    let command = try #require(repair, "\(plan.summary)").1
+    try cluster.run("\(command) | grep -q -e '--keep wal'")
+    try expectLoneMember(after: command + " --keep wal")
   }
 }

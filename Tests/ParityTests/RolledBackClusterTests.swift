@@ -71,11 +71,11 @@ struct RolledBackClusterTests {
     try folder.flipByteOfLog(of: "m3", in: "shared1-")
     let report = try folder.run("assay verify m3 old.db new.db m1 m2").output
     #expect(
-      report.contains(/sources +(new.db|m3)\s/) && !report.contains("restore old.db"),
+      report.contains(/sources +(new.db|m3)\s/) && !report.contains(/Option 1 .*restore old.db/),
       "\(report)"
     )
     let repair = try folder.run(
-      "assay repair m3 old.db new.db m1 m2 --alone --output result --accept-loss"
+      "assay repair m3 new.db m1 m2 --alone --output result --accept-loss"
     )
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("result").keys() == Self.currentKeys)

@@ -7,7 +7,7 @@ import ToolDriver
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RolledBackMemberTests {
   @Test(arguments: [(Release.v3_5, false), (.v3_5, true), (.v3_4, true)])
-  func `a later backup of the abandoned branch does not replace the writes of the member`(
+  func `a later backup of the abandoned branch replaces no write of the member unnamed`(
     release: Release,
     restarts: Bool
   ) throws {
@@ -34,7 +34,9 @@ struct RolledBackMemberTests {
     let served = try member.control("get", "a", "z")
     member.kill()
     try desk.zeroPages(of: "m", with: "value key")
-    let repair = try desk.repair("m", "early.db", "abandoned.db", acceptsLoss: true)
+    let both = try desk.repair("m", "early.db", "abandoned.db")
+    #expect(both.status == 4 && both.output.contains(/different histories|\n +later\n/), "\(both)")
+    let repair = try desk.repair("m", "early.db")
     try #require(repair.status == 1, "\(repair)")
     #expect(try desk.start("new").control("get", "a", "z") == served)
   }

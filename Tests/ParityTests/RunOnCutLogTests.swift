@@ -71,7 +71,9 @@ struct RunOnCutLogTests {
     let report = try folder.verify("m")
     #expect(report.output.contains("rows that no entry of its WAL has made"), "\(report)")
     #expect(!report.output.contains("last writes are not in the database"), "\(report)")
-    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    try #require(
+      try folder.run("assay repair m --keep database --output new --accept-loss").status == 1
+    )
     let repaired = try folder.start("new")
     #expect(try repaired.values() == values && repaired.facts().revision > revision)
   }

@@ -62,7 +62,11 @@ struct SecondOutageTests {
     member.kill()
     try #require(served.contains("proof"))
     try desk.zeroPages(of: "m", with: "later 3 x")
-    let repair = try desk.run("assay repair m old before.db --output new")
+    // The older files have what the first repair gave up.
+    let older = try desk.run("assay repair m old before.db --output other")
+    #expect(older.status == (first.isEmpty ? 1 : 4), "\(older)")
+    if first.isEmpty { #expect(try keys(of: desk.start("other")) == served) }
+    let repair = try desk.run("assay repair m after.db --output new")
     try #require(repair.status == 1, "\(repair)")
     #expect(try keys(of: desk.start("new")) == served)
   }

@@ -72,19 +72,20 @@ struct SeparateLogTests {
   }
 
   /// Kills the server, runs the repair that `verify` prints, and returns what etcd then serves.
-  private func valuesAfterPrintedRepair(of server: Peer) throws -> String {
+  private func valuesAfterPrintedRepair(of server: Peer, with option: String) throws -> String {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     let report = try folder.run("assay verify m --wal-dir wal")
-    let command = try #require(report.output.firstMatch(of: /next: (assay repair .*)/), "\(report)")
-    let repair = try folder.run(String(command.1))
+    let printed = try Regex("assay repair .*\(option).*--accept-loss")
+    let command = try #require(report.output.firstMatch(of: printed), "\(report)")
+    let repair = try folder.run(String(command.0))
     try #require(repair.status == 1, "\(repair)")
     return try start("wal").values()
   }
 
   @Test func `a WAL that etcd has applied to a restored backup gives its transactions back`() throws
   {
-    let values = try valuesAfterPrintedRepair(of: startOnRestoredBackup())
+    let values = try valuesAfterPrintedRepair(of: startOnRestoredBackup(), with: "--keep wal")
     #expect(values.contains("key0\nsecond\nkey1\nsecond\n"), "\(values)")
   }
 
@@ -92,7 +93,7 @@ struct SeparateLogTests {
     let server = try startOnRestoredBackup()
     try server.update("key11", "put key11 third")
     let served = try server.values()
-    #expect(try valuesAfterPrintedRepair(of: server) == served)
+    #expect(try valuesAfterPrintedRepair(of: server, with: "--keep database") == served)
   }
 
   @Test func `a restore in place asks for the WAL directory that would undo it`() throws {

@@ -85,7 +85,10 @@ struct StartAfterCutTests {
     let folder = try OutageFolder()
     try loseAllButOverflowPage(in: folder, isInUse: true)
     let plan = try folder.repair("m")
-    #expect(plan.status == 4 && plan.output.contains(/LOSES the changes of revision 3;/), "\(plan)")
+    #expect(
+      plan.status == 4 && plan.output.contains(/LOSES the changes of revision 3\n/),
+      "\(plan)"
+    )
     try #require(try folder.repair("m", acceptsLoss: true).status == 1)
     #expect(try folder.start("new").keys() == ["kept"])
   }
@@ -108,7 +111,7 @@ struct StartAfterCutTests {
       "assay repair m early.db --consistent --output new --accept-loss -w json"
     )
     let (lost, served) = (try folder.keys(lostBy: run), try folder.start("new").keys())
-    #expect(served.contains("kept") && lost.contains("late-9"), "\(run)")
+    #expect(served.contains("third") && lost.contains("late-9"), "\(run)")
     #expect(Set(lost).isDisjoint(with: served), "\(run)")
   }
 

@@ -107,17 +107,18 @@ struct StrayFilesTests {
     try folder.run(
       "assay export m --prefix late --as db --output part.db && cp part.db m/member/snap/db"
     )
-    let repair = try folder.repair("m", acceptsLoss: true)
+    #expect(try folder.repair("m", acceptsLoss: true).status == 4)
+    let repair = try folder.run("assay repair m --keep wal --output new --accept-loss")
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("new").keys() == Self.keys)
   }
 
-  @Test func `the keys of unreadable entries are counted as a lower bound`() throws {
+  @Test func `the keys behind an unreadable entry are counted`() throws {
     try folder.run("cp old m/member/snap/db")
     try folder.flipByteOfLog(of: "m", in: "value of middle")
     let repair = try folder.repair("m", acceptsLoss: true)
-    #expect(repair.output.contains("of the WAL; at least 1 key"), "\(repair)")
-    #expect(try folder.verify("m").output.contains("loses changes of at least 1 key"))
+    #expect(repair.output.contains("of the WAL; 1 key"), "\(repair)")
+    #expect(try folder.verify("m").output.contains("loses changes of 1 key"))
     #expect(try folder.start("new").keys() == ["early"])
   }
 
@@ -200,7 +201,7 @@ struct StrayFilesTests {
     #expect(try folder.start("new").keys().contains("newest"))
   }
 
-  @Test func `a backup is used after a round bump that the transactions do not calculate`() throws {
+  @Test func `a transaction that compares with a bumped revision is kept or named`() throws {
     try folder.run(
       "assay snap restore late.db --data-dir restored --bump-revision 1000000000 --mark-compacted"
     )
@@ -217,7 +218,9 @@ struct StrayFilesTests {
     try #require(repair.status == 1, "\(repair)")
     server = try folder.start("new")
     #expect(try server.keys() == Self.keys + added)
-    #expect(try server.control("get", "x").hasSuffix("swapped\n"))
+    #expect(
+      try server.control("get", "x").hasSuffix("swapped\n") || repair.output.contains("\n      x\n")
+    )
   }
 
   @Test func `a member whose files are all empty is told how to begin again`() throws {

@@ -32,14 +32,20 @@ struct TriedClusterTests {
     cluster.kill()
   }
 
-  @Test func `a role that only a forced member has is named if another one goes on alone`() throws {
+  @Test func `a forced member with a role of its own is named if another one is to go on alone`()
+    throws
+  {
     cluster.kill()
     try force(1) { try cluster.control(1, "role", "add", "forked") }
     try cluster.start(0, 2, options: Self.options)
     try cluster.control(0, "put", "later", "value")
     cluster.kill()
     let plan = try run("repair m1 m2 m3 --alone --output new --accept-loss")
-    #expect(plan.status == 1 && plan.output.contains("LOSES perhaps some roles"), "\(plan)")
+    #expect(
+      plan.status == 4 && plan.output.contains("m1 and m2 have different histories"),
+      "\(plan)"
+    )
+    #expect(try run("repair m1 m3 --alone --output new --accept-loss").status == 1)
     #expect(try Peer(.v3_5, data: scratch.path("new")).control("role", "list").isEmpty)
   }
 

@@ -54,7 +54,8 @@ struct WipedMembersTests {
       report.status == 4 && report.output.contains("`assay repair m3 m1 m2 --alone`"),
       "\(report)"
     )
-    #expect(try assay("repair m1 m2 m3").output.contains("assay verify m1 m2 m3"))
+    let repair = try assay("repair m1 m2 m3")
+    #expect(repair.output.contains("assay verify m1 m2 m3"), "\(repair)")
     try cluster.run("assay repair m3 m1 m2 --alone --in-place --accept-loss")
     try cluster.start(2, options: Self.options)
     try cluster.waitForLeader(2)
@@ -228,7 +229,7 @@ struct WipedMembersTests {
       cluster.kill()
     }
     let report = try assay("verify m1 m2 m3 later0.db").output
-    #expect(!report.contains("snap restore later0.db"), "\(report)")
+    #expect(!report.contains(/Option 1 .*restore later0.db/), "\(report)")
     let command = try #require(report.firstMatch(of: /`(assay repair .*?)`/), "\(report)").1
     try cluster.run("\(command) --output new --accept-loss")
     #expect(try folder.start("new").keys() == ["last", "later", "shared"])
@@ -292,7 +293,7 @@ struct WipedMembersTests {
     #expect(try cluster.keys(0).isEmpty)
     cluster.kill()
     let report = try assay("verify m1 m2 m3")
-    #expect(report.output.contains("before. For m3: `assay repair m3 m1 m2 --alone`"), "\(report)")
+    #expect(report.output.contains("before. For m3: `assay repair m3 --alone`"), "\(report)")
     #expect(!report.output.contains("needs no repair"), "\(report)")
   }
 

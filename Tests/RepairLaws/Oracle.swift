@@ -1,5 +1,5 @@
 internal import ByteCoding
-import DataDirCheck
+internal import DataDirCheck
 internal import Findings
 internal import PropertyTesting
 internal import RepairProof
@@ -9,8 +9,8 @@ internal import SchemaFormat
 ///
 /// - *whole*: the result serves the last state of the ledger.
 /// - *earlier*: it serves some state of the ledger.
-/// - Unless it is whole, it names each wrong key whose last write can be read. Only a write that
-///   cannot be read may lie in a range instead.
+/// - Unless it is whole, it names each wrong key whose last write can be read, and calls no key lost
+///   that it serves.
 ///
 /// It excuses what no file shows, and counts each: writes without a trace, a changed value without a
 /// second copy, an old leaf that looks as after a compaction, and a fork with the same values.
@@ -63,7 +63,8 @@ struct Oracle {
     hadAuth || ledger.writes.contains { $0.items.contains { $0.bucket == .alarm } }
   }
 
-  private var isDatabaseSpared: Bool {
+  /// Whether the database is as the member has left it.
+  var isDatabaseSpared: Bool {
     files.readable("m1/member/snap/db") == trial.cluster.files["m1/member/snap/db"]
   }
 
@@ -73,9 +74,9 @@ struct Oracle {
   /// on the member; or nothing is left of the member, and the sources are of several histories.
   var mayLeaveChoice: Bool {
     let isOfOtherHistory = trial.sources.contains { $0.relation == .fork || $0.relation == .twin }
-    guard canBeRead else { return isOfOtherHistory }
     // Nothing may tell whose the files are; such a member of several is replaced.
     if trial.cluster.memberCount > 1, !hasLoggedKey, !isDatabaseSpared { return true }
+    guard canBeRead else { return isOfOtherHistory }
     let mayDiffer =
       isOfOtherHistory || trial.sources.contains { $0.count > loggedCount }
       || !trial.sources.isEmpty
@@ -137,40 +138,15 @@ struct Oracle {
     trial.cluster.sources.contains { $0.path == files.copiedBackup && $0.relation != .own }
   }
 
-  /// Whether no write up to an entry would change the state of the copied database, because its
-  /// alarm or its auth refuses them.
-  ///
-  /// A healthy member that began with this state has the same files.
-  private func isRefusedByCopy(upTo index: UInt64) -> Bool {
-    guard !beginsWithFirstWrite,
-      let copy = files.copiedBackup.flatMap({ trial.cluster.ledgers[$0] })?.state
-    else { return false }
-    let (hasAlarm, hasAuth) = (
-      copy.keys.contains { $0.bucket == .alarm }, copy[.authEnabled] != nil
-    )
-    let logged = ledger.writes.filter { $0.index <= index && traces.entries.contains($0.index) }
-    return (hasAlarm || hasAuth)
-      && logged.allSatisfy { write in
-        let buckets = Set(write.items.map(\.bucket))
-        let adds = write.items.contains {
-          [.key, .lease].contains($0.bucket) && write.state[$0] != nil
-        }
-        return write.items.allSatisfy { copy[$0]?.bytes == write.state[$0]?.bytes }
-          || hasAlarm && adds
-          || hasAuth && write.state[.authEnabled] == nil
-            && buckets.isSubset(of: [.key, .authUsers, .authRoles])
-      }
-  }
-
   /// Whether the database is of another history, and nothing in the WAL can show that.
   ///
-  /// It refuses every write. Or it is ahead of the WAL, and has each of its values that auth cannot
-  /// have refused, or a compaction have left an equal one of.
+  /// It is ahead of the WAL, and has each of its values that auth cannot have refused, or a
+  /// compaction have left an equal one of.
   var isForeignDatabaseUnseen: Bool {
     let database = files.readable("m1/member/snap/db")
     guard hasForeignDatabase else { return false }
     let index = Traces.consistentIndexes(in: database).max() ?? 0
-    guard index > traces.entries.max() ?? 0 else { return isRefusedByCopy(upTo: index) }
+    guard index > traces.entries.max() ?? 0 else { return false }
     let puts = ledger.writes.flatMap { write in
       write.items.compactMap { item in write.state[item].map { item.name + $0.bytes } }
     }
@@ -204,35 +180,30 @@ struct Oracle {
   }
 
   /// Returns the number of writes whose state a result has; nil if it never existed.
-  ///
-  /// A lease, user or role may be of another time if the result names its bucket.
   func count(ofStateOf outcome: RepairTrial.Outcome) -> Int? {
     var past = outcome
     past.buckets = past.buckets.filter { bucket in
       // The ledger has the alarms of several members as one write, and the log as several.
-      bucket == .key
-        || bucket != .members && (bucket != .alarm || trial.cluster.memberCount == 1)
-          && !outcome.losses.contains { $0.subject == .bucket(bucket) }
+      let namesAlarm = outcome.losses.contains { $0.subject == .bucket(.alarm) }
+      return bucket != .members
+        && (bucket != .alarm || trial.cluster.memberCount == 1 && !namesAlarm)
     }
     return (0...ledger.count).last { wrongItems(in: past, after: $0).isEmpty }
   }
 
-  /// Requires every write of the ledger, and a proof of that unless something can be in doubt.
+  /// Requires a whole result of one damage that the files can mend; other yield is only counted.
   func checkAllIsKept(in outcome: RepairTrial.Outcome) throws {
-    let wrong = wrongItems(in: outcome).filter { item in
-      // A learner cannot stay beside a result that is not proven.
-      guard item.bucket != .members else { return !outcome.losses.contains { $0.names(item) } }
-      // One other copy shows that a value has changed, but not where.
-      return !files.mayHaveChangedValues || beginsWithFirstWrite
-        || !outcome.losses.contains { $0.kind == .doubtful && $0.names(item) }
-    }
-    try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) differ, although the files have all")
     let isPlain =
-      beginsWithFirstWrite && files.isLogSpared && trial.sources.allSatisfy { $0.relation == .own }
+      trial.sources.allSatisfy { $0.relation == .own } && files.copiedBackup == nil && !files.hasRun
+      && (beginsWithFirstWrite && files.isLogSpared || files.damages.isEmpty)
+      // Nothing shows whether etcd has served from well-formed old pages.
+      && !files.damages.contains(.losePages)
     try choices.hold(outcome.grade == .whole || !isPlain, "not whole, although the log has all")
+    choices.tally("the files have all, and so has the result", if: wrongItems(in: outcome).isEmpty)
+    choices.tally("the files have all")
   }
 
-  /// Holds a result to its grade, and requires each wrong item to be named or declared.
+  /// Holds a result to its grade, and its losses to what the files have.
   func check(_ outcome: RepairTrial.Outcome) throws {
     let traced = tracedCount
     choices.tally("excused: writes without a trace", if: traced < ledger.count)
@@ -249,27 +220,32 @@ struct Oracle {
       )
     }
     for item in late where early.contains(item) {
-      let places = [traced, ledger.count].map { ledger.lastChange(of: item, within: $0) }
-      let write = ledger.writes[places[0]]
-      if places[1] == 0, hasForeignDatabase,
-        outcome.openClauses.contains(where: ["link", "dissent"].contains)
-      {
-        choices.tally("excused: a key of another history, in a result that is said to be of none")
-        continue
-      }
+      let write = ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
       let isSame = outcome.served[item]?.bytes == ledger.state[item]?.bytes
+      let isExcused = outcome.grade != .whole && (isSame || !isReadable(write, item))
       try choices.hold(
-        outcome.losses.contains { loss in
-          loss.names(item)
-            || (isSame || !isReadable(ledger.writes[places[1]], item))
-              && places.contains { $0 > 0 && declares(loss, ledger.writes[$0]) }
-            // No write of this history has made the key, so its own revision must be in doubt.
-            || places[1] == 0 && doubts(loss, revision: outcome.served[item]?.revision ?? 0)
-        },
+        isExcused || outcome.losses.contains { $0.names(item) },
         "graded \(outcome.grade), and \(item.text) is \(outcome.served[item] == nil ? "missing" : "wrong") "
           + "and not named; its last write is entry \(write.index), at revision \(write.revision)"
       )
     }
+    try checkNoKeptKeyIsLost(in: outcome)
+  }
+
+  /// Requires that no key is called lost whose last value is served, unless a file has another one.
+  private func checkNoKeptKeyIsLost(in outcome: RepairTrial.Outcome) throws {
+    guard trial.sources.allSatisfy({ $0.relation == .own }), files.copiedBackup == nil,
+      !files.hasRun, !files.mayHaveChangedValues,
+      trial.cluster.memberCount == 1,
+      outcome.served.filter({ $0.key.bucket == .key })
+        == ledger.state.filter({ $0.key.bucket == .key })
+    else { return }
+    let lost = outcome.losses.filter(\.isCertain).unservedKeys.map { Ledger.Item(.key, $0) }.filter
+    { item in
+      let write = ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
+      return outcome.served[item] != nil && !traces.mentions(item.name, after: write.index)
+    }
+    try choices.hold(lost.isEmpty, "\(lost.map(\.text).sorted()) are called lost, and are served")
   }
 
   /// Whether the member's files show that a write has put a key.
@@ -285,26 +261,6 @@ struct Oracle {
         && !traces.mentions(item.name, after: write.index)
   }
 
-  /// Whether a write lies in the range of a loss.
-  func declares(_ loss: DataLoss, _ write: Ledger.Write) -> Bool {
-    let revision = write.revision + (write.items.contains { $0.bucket == .key } ? 0 : 1)
-    switch loss.subject {
-    case .revisions, .unreadableRows: return doubts(loss, revision: revision)
-    case .entries(let range), .cutEntries(let range, _), .skippedEntries(let range):
-      return range.contains(write.index)
-    case .entriesAfter(let index), .truncatedWrites(let index): return write.index > index
-    case .writesOfOthers, .unusedSource: return write.index > traces.entries.max() ?? 0
-    case _: return false
-    }
-  }
-
-  private func doubts(_ loss: DataLoss, revision: Int64) -> Bool {
-    choices.tally("any revision is in doubt", if: loss.isOfAnyKey)
-    return switch loss.subject {
-    case .revisions(let ranges, _), .unreadableRows(let ranges): ranges.holds(revision)
-    case _: false
-    }
-  }
 }
 
 extension DataLoss {

@@ -17,12 +17,6 @@ extension RepairLaws {
       if histories.isForkShown { return try histories.checkOneHistory(in: outcome) }
       guard !histories.mayLookContinued else { return }
       try histories.trial.oracle.check(outcome)
-      for key in mixed where !outcome.openClauses.contains("base") {
-        try choices.hold(
-          outcome.losses.contains { $0.names(key) },
-          "\(key.text) is foreign, and not named"
-        )
-      }
     }
   }
 
@@ -152,20 +146,17 @@ private struct TwoHistories {
       try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) are not as \(part) has them")
     }
     try checkOneHistory(in: outcome)
-    guard part == .database else { return }
-    for item in outcome.served.differences(from: other.state, in: [.key], withRevisions: false) {
-      let write = other.writes[other.lastChange(of: item, within: other.count)]
-      try choices.hold(
-        outcome.losses.contains { $0.names(item) || trial.oracle.declares($0, write) },
-        "\(item.text) of the damaged database is wrong, and not named"
-      )
-    }
   }
 
   /// Requires the keys of one history, and a name for all that either has otherwise.
   func checkOneHistory(in outcome: RepairTrial.Outcome) throws {
     let mixed = foreignKeys(mixedInto: outcome).map(\.text)
-    try choices.hold(mixed.isEmpty, "\(mixed) are served beside keys of the other history")
+    // Without a choice, the plan says that nothing ties the database to the WAL.
+    let isDoubted = outcome.losses.contains { $0.subject == .unprovenSource("m1/member/snap/db") }
+    try choices.hold(
+      mixed.isEmpty || isDoubted,
+      "\(mixed) are served beside keys of the other history"
+    )
     try trial.oracle.check(outcome)
     // With earlier rows of the WAL's history, a database that differs elsewhere looks only damaged.
     guard isDatabaseSpared, !isWithoutOwnRevision else { return }

@@ -89,21 +89,29 @@ extension RepairLaws {
         if: chain > trial.traces.wholeIndex
       )
       let count = cluster.ledger.count(upTo: chain)
-      var keys = outcome
-      (keys.buckets, keys.grade) = ([.key], .earlier)
-      let isKept = (count...cluster.ledger.count).contains {
-        trial.oracle.wrongItems(in: keys, after: $0).isEmpty
+      func dropped(by outcome: RepairTrial.Outcome) -> [Ledger.Item] {
+        var keys = outcome
+        (keys.buckets, keys.grade) = ([.key], .earlier)
+        let isKept = (count...cluster.ledger.count).contains {
+          trial.oracle.wrongItems(in: keys, after: $0).isEmpty
+        }
+        let wrong = Set(trial.oracle.wrongItems(in: keys))
+        return trial.oracle.wrongItems(in: keys, after: count).filter { item in
+          // A result that keeps later rows, too, may have to guess; it then names the key.
+          let isGuessed = count < cluster.ledger.count && keys.losses.contains { $0.names(item) }
+          return !isKept && !isGuessed && wrong.contains(item)
+            && cluster.ledger.lastChange(of: item, within: cluster.ledger.count) <= count
+        }
       }
-      let wrong = Set(trial.oracle.wrongItems(in: keys))
-      let dropped = trial.oracle.wrongItems(in: keys, after: count).filter { item in
-        // A result that keeps later rows, too, may have to guess; it then names the key.
-        let isGuessed = count < cluster.ledger.count && outcome.losses.contains { $0.names(item) }
-        return !isGuessed && wrong.contains(item)
-          && cluster.ledger.lastChange(of: item, within: cluster.ledger.count) <= count
+      var lost = dropped(by: outcome)
+      // A salvage may guess, so then the other option must lead there.
+      if !lost.isEmpty, outcome.grade == .unproven {
+        lost =
+          try trial.repair { ($0.goesOnAlone, $0.isConsistent) = (true, true) }.map(dropped) ?? lost
       }
       try choices.hold(
-        isKept || dropped.isEmpty,
-        "\(dropped.map(\.text)) are not as after entry \(chain)"
+        lost.isEmpty,
+        "\(lost.map(\.text)) are not as after entry \(chain)"
       )
     }
   }

@@ -39,7 +39,7 @@ extension RepairLaws {
         let found = try Proof(of: claim, in: sources).objections(to: .result)
         try choices.hold(
           found.contains { objection in
-            key.map(objection.keys.contains) ?? (objection.subject == .bucket(bucket))
+            key.map(objection.doubtedKeys.contains) ?? (objection.subject == .bucket(bucket))
           },
           "what is missing in \(bucket.rawValue) is not named"
         )
@@ -154,7 +154,7 @@ extension RepairLaws {
       return try SourceReader(report, on: disk, progress: SilentProgress())
     }
     var sources = try all.map(SourceFacts.init)
-    (sources[0].isOwn, sources[0].isDiscarded) = (true, true)
+    sources[0].isOwn = true
     guard let index = sources[0].database?.index else {
       throw Falsified("\(path) has no database")
     }

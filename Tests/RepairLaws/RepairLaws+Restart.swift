@@ -67,6 +67,8 @@ extension RepairLaws {
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard trial.oracle.firstLoggedCount != nil else { try choices.discard() }
       guard let outcome = try trial.requireRepair() else { return }
+      // The refusal has shown the difference, and the operator has chosen the member.
+      guard outcome.leftOut.isEmpty else { return }
       try run.checkEveryKey(outcome, of: trial)
     }
   }
@@ -127,7 +129,7 @@ extension RepairLaws {
         .map { LivedCluster.Source(path: $0, relation: .fork, count: 0) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard let outcome = try trial.requireRepair() else { return }
-      try run.checkNothingUnnamed(outcome, of: trial)
+      try run.checkNothingUnnamed(outcome)
     }
   }
 
@@ -176,7 +178,7 @@ extension RepairLaws {
       )
       try choices.discard()
     }
-    try run.checkNothingUnnamed(outcome, of: trial)
+    try run.checkNothingUnnamed(outcome)
   }
 
   /// Puts the repaired member in the place of `m1`, whose files become `old`.

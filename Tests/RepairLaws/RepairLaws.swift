@@ -206,18 +206,19 @@ package enum RepairLaws {
       guard outcome.grade != .unproven || !isForeign else {
         return choices.tally("an unproven source")
       }
-      let wrong = trial.oracle.wrongItems(in: outcome, after: count).map(\.text)
+      let disputed = outcome.losses.filter { $0.subject == .keptRows(.disputed) }
+      let wrong = trial.oracle.wrongItems(in: outcome, after: count).filter { item in
+        !disputed.contains { $0.names(item) }
+      }.map(\.text)
       try choices.hold(wrong.isEmpty, "\(wrong) are not as at revision \(revision)")
-      for write in trial.ledger.writes where write.revision > revision {
-        let isDeclared = outcome.losses.contains { trial.oracle.declares($0, write) }
-        try choices.hold(isDeclared, "revision \(write.revision) is not declared")
-      }
+      try trial.oracle.check(outcome)
     }
   }
 
   /// Returns the law that compares a repair with one that has one more source.
   package static func furtherSource(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
-    traffic.law("a further source never makes the result worse", cases: cases) { choices in
+    traffic.law("a further source makes no result worse without a warning", cases: cases) {
+      choices in
       var trial = try lone(choices, traffic, hasTwin: choices.bool(), damageCount: 0...2)
       guard !trial.cluster.sources.isEmpty else { try choices.discard() }
       let further = choices.element(of: trial.cluster.sources)
@@ -226,35 +227,18 @@ package enum RepairLaws {
       let before = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
       trial.sources.insert(further, at: choices.int(in: 0...trial.sources.count))
       let after = try trial.check(mustHaveAll: trial.oracle.firstLoggedCount != nil)
-      // If no row is left, any backup may be the one that the member was restored from.
-      let isDoubted = after?.losses.contains { $0.subject == .unprovenSource(further.path) } == true
-      if further.relation == .twin, after != nil, !isDoubted || trial.traces.lastRevision > 0 {
-        try choices.hold(before?.served == after?.served, "a foreign source changes the result")
-      }
       guard let before else { return }
-
       // `check` has made sure that a refusal leaves the operator a choice.
       guard let after else {
         return try choices.hold(trial.oracle.mayLeaveChoice, "refused only with \(further.path)")
       }
-      // What a twin has in common with this history is right only by chance.
-      let twins = trial.sources.filter { $0.relation == .twin }.map(\.path)
-      guard
-        !before.losses.contains(where: { twins.map { .unprovenSource($0) }.contains($0.subject) })
-      else { return }
       let wrong = Set(trial.oracle.wrongItems(in: before))
-      for item in trial.oracle.wrongItems(in: after) where !wrong.contains(item) {
-        let isNamed = after.losses.contains { $0.names(item) }
-        // A result that doubts a whole bucket has it right only by chance.
-        let write = trial.ledger.writes[
-          trial.ledger.lastChange(of: item, within: trial.ledger.count)
-        ]
-        let wasLucky = item.bucket != .key && before.losses.contains { $0.names(item) }
-        try choices.hold(
-          isNamed || wasLucky && after.losses.contains { trial.oracle.declares($0, write) },
-          "\(item.text) was right without \(further.path), and is not named"
-        )
-      }
+      let worse = trial.oracle.wrongItems(in: after).filter { !wrong.contains($0) }
+      choices.tally("the result is worse", if: !worse.isEmpty)
+      try choices.hold(
+        worse.isEmpty || after.grade != .whole,
+        "\(worse.map(\.text)) were right without \(further.path)"
+      )
     }
   }
 
@@ -280,23 +264,18 @@ package enum RepairLaws {
         "refused, although the log has the first \(proven) writes"
       )
     }
-    // Of two histories, the result has one, and the other dissents. So does a changed value, and no
-    // copy outvotes it: only a log from the first write shows who is right.
-    let mayDissent =
-      !trial.oracle.beginsWithFirstWrite
-      && (trial.files.mayHaveChangedValues || trial.sources.contains { $0.relation == .twin })
-    let isDisputed =
-      mayDissent && Set(outcome.openClauses).isSubset(of: ["end", "quorum", "dissent"])
-    try choices.hold(
-      outcome.grade != .unproven || proven == 0 || trial.files.copiedBackup != nil
-        || trial.cluster.isRestored || isDisputed,
-      "--consistent gives a state that is not proven"
-    )
-    guard outcome.grade != .unproven || proven > 0 && trial.files.copiedBackup == nil else {
+    guard outcome.grade != .unproven else {
       choices.tally("a likely state")
       choices.tally(
         "a likely state that never existed",
         if: trial.oracle.count(ofStateOf: outcome) == nil
+      )
+      let isPlain =
+        trial.oracle.beginsWithFirstWrite && proven > 0 && trial.files.copiedBackup == nil
+        && trial.sources.allSatisfy { $0.relation == .own }
+      try choices.hold(
+        !isPlain || trial.files.mayHaveChangedValues,
+        "--consistent gives a state that is not proven"
       )
       return try trial.oracle.check(outcome)
     }

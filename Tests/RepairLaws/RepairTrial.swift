@@ -17,7 +17,7 @@ struct RepairTrial {
   /// What a repair has given.
   struct Outcome {
     let served: Ledger.State
-    var grade = Proof.Grade.whole
+    var grade = Grade.Kind.whole
     let losses: [DataLoss]
     /// The kinds of items that must be as in the ledger.
     var buckets: Set<EtcdBucket>
@@ -25,6 +25,8 @@ struct RepairTrial {
     var isRepaired = false
     /// The clauses that do not hold.
     var openClauses: [String] = []
+    /// The sources that a refusal has named as of another history, and that were left out.
+    var leftOut: [String] = []
   }
 
   let cluster: LivedCluster
@@ -54,19 +56,47 @@ struct RepairTrial {
 
   /// Repairs with the loss accepted, and starts the server; nil if there is no result.
   ///
-  /// It follows the advice of a refusal: a member that is the only one left is told so, and its name.
+  /// It follows the advice of a refusal. In a conflict it keeps the part that clients have used last, and
+  /// leaves out the other history. A member that is the only one left is told so, and its name.
   func repair(_ change: (inout RepairGoal) -> Void = { _ in }) throws -> Outcome? {
-    var (goal, refusal) = (RepairGoal(change), RepairRefusal?.none)
-    if let outcome = try repair(to: goal, &refusal) { return outcome }
-    guard cluster.memberCount == 1 || goal.goesOnAlone else { return nil }
+    var (goal, paths) = (RepairGoal(change), sources.map(\.path))
+    var parts: [HistoryPart] = files.hasRun ? [.wal, .database] : [.database, .wal]
     let hadLearner = ledger.writes.contains { $0.items.contains { $0.bucket == .members } }
-    switch refusal {
-    case .ownerUnknown, .membersUnknown:
-      goal.member = MemberRecord(id: 0, peerURLs: ["http://m1:2380"], name: "m1")
-    case _: guard !goal.goesOnAlone, hadLearner || cluster.isForced else { return nil }
+    while true {
+      var refused: RepairPlan?
+      if var outcome = try repair(to: goal, with: paths, &refused) {
+        outcome.leftOut = sources.map(\.path).filter { !paths.contains($0) }
+        return outcome
+      }
+      let isLast = cluster.memberCount == 1 || goal.goesOnAlone
+      switch refused?.verdict {
+      case .refused(.databaseConflicts): goal.keptHistory = parts.popLast()
+      case .refused(.conflict(let one, _, _)):
+        let isForeign = sources.contains { $0.path == one && $0.relation != .own }
+        let conflicting = isForeign ? [one] : refused?.conflictingPaths ?? []
+        try checkIsOfOtherHistory(conflicting, isKept: goal.keptHistory != nil)
+        paths.removeAll(where: conflicting.contains)
+      case _ where parts.count == 1: goal.keptHistory = parts.popLast()
+      case .refused(.ownerUnknown) where isLast && goal.member == nil,
+        .refused(.membersUnknown) where isLast && goal.member == nil:
+        goal.member = MemberRecord(id: 0, peerURLs: ["http://m1:2380"], name: "m1")
+        goal.goesOnAlone = true
+      case _ where isLast && !goal.goesOnAlone && (hadLearner || cluster.isForced):
+        goal.goesOnAlone = true
+      case _: return nil
+      }
     }
-    goal.goesOnAlone = true
-    return try repair(to: goal, &refusal)
+  }
+
+  /// Fails if files are said to have a conflict although all are of one history, and none is changed.
+  private func checkIsOfOtherHistory(_ paths: [String], isKept: Bool) throws {
+    choices.tally("a conflict")
+    let isOneHistory =
+      sources.allSatisfy { $0.relation == .own } && files.copiedBackup == nil && !files.hasRun
+    try choices.hold(
+      !isOneHistory || files.mayHaveChangedValues || isKept,
+      "\(paths) are said to have another history"
+    )
   }
 
   /// Does the same, and fails without a result, unless the operator has a choice to make.
@@ -111,7 +141,12 @@ struct RepairTrial {
     for loss in plan.losses {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
-    try choices.hold(plan.losesData != plan.losses.isEmpty, "the grade and the losses disagree")
+    if case .repair = plan.verdict {
+      try choices.hold(
+        plan.losses.isEmpty == (plan.proof?.grade == .whole),
+        "the grade and the losses disagree"
+      )
+    }
     let errors = plan.report.findings.filter { $0.severity == .error && $0.has(.foundByReplay) }
     try choices.hold(
       errors.isEmpty || files.files != cluster.files || !files.damages.isEmpty,
@@ -119,24 +154,27 @@ struct RepairTrial {
     )
     let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
     try choices.hold(
-      files.copiedBackup != nil || files.hasRun || !isCalledForeign && plan.keptHistory == nil,
+      files.copiedBackup != nil || files.hasRun || !files.isLogSpared && !oracle.isDatabaseSpared
+        || !isCalledForeign && plan.keptHistory == nil,
       "the member's own database is taken for a foreign one"
     )
   }
 
-  private func repair(to goal: RepairGoal, _ reason: inout RepairRefusal?) throws -> Outcome? {
+  private func repair(to goal: RepairGoal, with paths: [String], _ refused: inout RepairPlan?)
+    throws -> Outcome?
+  {
     let disk = InMemoryFileSystem(files.files)
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
       try disk.createDirectory(folder)
     }
-    choices.note("repair with \(sources.map(\.path))\(goal.goesOnAlone ? ", alone" : "")")
+    choices.note("repair with \(paths + goal.options)")
     let plan: RepairPlan
     do {
       plan = try RepairPlanner(
         DyingDisk(disk, badSectors: files.badSectors),
         runner: SerialRunner()
       )
-      .plan("m1", others: sources.map(\.path), goal: goal)
+      .plan("m1", others: paths, goal: goal)
     } catch let error where error is LogMomentError || error is RangeError || error is NotEtcd {
       choices.note("\(error)")
       return nil
@@ -145,7 +183,7 @@ struct RepairTrial {
     var isRepaired = false
     switch plan.verdict {
     case .refused(let refusal):
-      reason = refusal
+      refused = plan
       choices.tally("refused")
       choices.note("refused: \(refusal.reason)")
       return nil
@@ -166,11 +204,11 @@ struct RepairTrial {
     }
     return Outcome(
       served: try server.serve(disk),
-      grade: plan.proof?.grade ?? .whole,
+      grade: isRepaired ? plan.proof?.grade ?? .unproven : .whole,
       losses: plan.losses,
       buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : []),
       isRepaired: isRepaired,
-      openClauses: plan.proof?.openClauses ?? []
+      openClauses: isRepaired ? plan.proof?.openClauses ?? [] : []
     )
   }
 }

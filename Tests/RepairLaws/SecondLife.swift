@@ -129,14 +129,14 @@ struct SecondLife {
   /// A write before the damage counts only if its entry is among the logged ones.
   func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {
     let (ledger, hasAlarm) = (trial.ledger, outcome.served.keys.contains { $0.bucket == .alarm })
-    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
+
     let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
     for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
       let (kept, seen) = (outcome.served[item]?.bytes, served[item]?.bytes)
       if outcome.losses.contains(where: { $0.names(item) }) { continue }
       if unanswered[item]?.contains(kept) == true { continue }
       let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
-      let isDeclared = outcome.losses.contains { trial.oracle.declares($0, write) }
+      let isDeclared = outcome.grade != .whole && !hasWritten(item, seen)
       let isRight = kept == (writes[item] == nil ? ledger.state[item]?.bytes : seen)
       // Without the first writes, a skipped entry looks like one that was refused, or like a put
       // whose key a range deletion or a revocation has removed before a compaction.
@@ -155,7 +155,8 @@ struct SecondLife {
       )
       let isForeign = seen != nil && !ledger.writes.contains { $0.state[item]?.bytes == seen }
       try choices.hold(
-        kept == seen || !isForeign || writes[item] != nil || isRight && kept != nil && doubtsAll,
+        kept == seen || !isForeign || writes[item] != nil
+          || outcome.grade != .whole && !isCommitted,
         "\(item.text) was served from the other history, and its loss is not named"
       )
     }
@@ -171,28 +172,28 @@ struct SecondLife {
       try choices.hold(
         kept == (writes[item] == nil ? ledger.state : served)[item]?.bytes
           || unanswered[item]?.contains(kept) == true
-          || outcome.losses.contains { $0.names(item) || trial.oracle.declares($0, write) },
+          || outcome.losses.contains { $0.names(item) }
+          || outcome.grade != .whole && !hasWritten(item, served[item]?.bytes),
         "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
           + "entry \(write.index), at revision \(write.revision)"
       )
     }
   }
 
-  /// Checks that each key is as the server has last served it, or is reported as a loss.
-  func checkNothingUnnamed(_ outcome: RepairTrial.Outcome, of trial: RepairTrial) throws {
-    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
+  /// Checks that a whole result is what the server has last served; any other names its lost puts.
+  func checkNothingUnnamed(_ outcome: RepairTrial.Outcome) throws {
     for item in outcome.served.differences(from: served, in: [.key], withRevisions: false)
-    where !doubtsAll && !outcome.losses.contains(where: { $0.names(item) }) {
-      let earlier = served[item].map {
-        Ledger.Write(index: 0, revision: $0.revision, items: [item], state: [:])
-      }
-      let first = trial.ledger.writes[trial.ledger.lastChange(of: item, within: trial.ledger.count)]
-      let write = writes[item] ?? earlier ?? first
+    where !outcome.losses.contains(where: { $0.names(item) }) {
       try choices.hold(
         unanswered[item]?.contains(outcome.served[item]?.bytes) == true
-          || outcome.losses.contains { trial.oracle.declares($0, write) },
+          || outcome.grade != .whole && !hasWritten(item, served[item]?.bytes),
         "\(item.text) is \(outcome.served[item] == nil ? "missing" : "back or wrong") and not named"
       )
     }
+  }
+
+  /// Whether the last request of this life about a key has put a value, so that its WAL has that.
+  private func hasWritten(_ item: Ledger.Item, _ value: [UInt8]?) -> Bool {
+    writes[item] != nil && value != nil && unanswered[item] == nil
   }
 }

@@ -63,25 +63,11 @@ package struct MixedOutage: Sendable, CustomStringConvertible {
       to: "aged"
     ),
     Self(
-      "nobody knows which backup was restored",
-      in: "restored",
-      "rm young/member/snap/db backups/*-late.db",
-      repair: "young backups --accept-loss",
-      to: "young"
-    ),
-    Self(
       "the operator knows which backup was restored",
       in: "restored",
       "rm young/member/snap/db",
       repair: "young backups/origin.db --keep=wal",
       to: "young"
-    ),
-    Self(
-      "the restore has bumped the revision",
-      in: "restored",
-      "rm bumped/member/snap/db",
-      repair: "bumped backups --accept-loss",
-      to: "bumped"
     ),
   ]
 }

@@ -1,8 +1,8 @@
 internal import EtcdMember
-import Findings
-import MemberDriver
-import TestRunning
-import Testing
+internal import Findings
+internal import MemberDriver
+internal import TestRunning
+internal import Testing
 
 /// The test of "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018, section 5.1.1.
 ///
@@ -81,7 +81,7 @@ struct `corrupt entries in every member` {
       }
       let person = try Operator(damaged, memberCount: copies.count)
       guard let firstLost else { return try person.requireAllMembersServe(ledger) }
-      try require(person.grade == .earlier(revision: Int64(firstLost) + 1), person.text)
+      try require(person.grade == .earlier && person.revision == Int64(firstLost) + 1, person.text)
       let members = try person.follow()
       let served = try members.served(by: members.group.leader ?? 0)
       try require(served.keys == Array(ledger.prefix(firstLost)), "\(served): \(person.text)")

@@ -1,14 +1,14 @@
-import AssayKit
-import ByteCoding
-import DataDirCheck
-import DataDirComparison
-import DataDirRepair
-import Environment
-import Findings
-import Histories
+internal import AssayKit
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirRepair
+internal import Environment
+internal import Findings
+internal import Histories
 internal import MemberDriver
-import RepairLaws
-import Replay
+internal import RepairLaws
+internal import Replay
 
 /// Verifies some members, and does what the plan says.
 struct Operator {
@@ -32,12 +32,15 @@ struct Operator {
   }
 
   /// The grade of the first option; a plan without one starts the members as they are.
-  var grade: RecoveryOption.Grade? { plan.options.isEmpty ? .whole : plan.options[0].grade }
+  var grade: Grade.Kind? { plan.options.isEmpty ? .whole : plan.options[0].grade?.kind }
+
+  /// The revision of its earlier state.
+  var revision: Int64? { plan.options.first?.grade?.revision }
 
   /// The plan in one line, for a failure.
   var text: String {
     let options = plan.options.map {
-      "\($0.title), \($0.grade ?? .unproven): \($0.losses.map(\.clause))"
+      "\($0.title), \($0.grade?.text ?? "no grade"): \($0.losses.map(\.clause))"
     }
     return "\(verdicts.map { "\($0)" }) \(options)"
   }

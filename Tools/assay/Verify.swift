@@ -26,7 +26,7 @@ extension Command {
 
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
-      A tree shows which file is of which history, and where histories fork. Beside another
+      Two files of different histories are named, with their first difference. Beside another
       path, a folder of backups stands for all of them.
 
       The plan comes last: every command up to a serving cluster. Where something is lost, it has

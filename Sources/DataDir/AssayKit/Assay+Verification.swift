@@ -38,7 +38,7 @@ extension Assay {
       if replays { try compareWithBackup(&sources, &result.reports, on: files) }
       comparison = try MemberComparer(files, progress: progress).compare(sources)
       comparison?.unproven += result.failures.map { "what is missing here: \($0)" }
-      result.histories = try HistoryTree(sources)
+      result.histories = try SourcePairs(sources)
     }
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()

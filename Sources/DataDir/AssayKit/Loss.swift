@@ -35,7 +35,8 @@ public struct Loss: Equatable, Sendable {
       }
     (text, keys) = (loss.text, loss.isOfKeys ? loss.keys : [])
     switch loss.subject {
-    case .revisions(let ranges, _), .unreadableRows(let ranges): revisions = ranges
+    case .revisions(let ranges), .unreadableRows(let ranges): revisions = ranges
+    case .anything: revisions = [2 ... .max]
     case .entries(let range), .cutEntries(let range, _), .skippedEntries(let range): indexes = range
     case .entriesAfter(let index), .truncatedWrites(let index):
       indexes = min(index, .max - 1) + 1 ... .max

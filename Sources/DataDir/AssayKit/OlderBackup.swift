@@ -42,7 +42,7 @@ struct OlderBackup {
         .restore(sound.path, to: "restored.etcd", above: seen),
         .restoreBackup(revision: revision),
         loses: [
-          DataLoss(.mayBeLost, .revisions([min(revision, .max - 1) + 1 ... .max], olderKeyCount: 0))
+          DataLoss(.mayBeLost, .revisions([min(revision, .max - 1) + 1 ... .max]))
         ]
       )
       // Beside a member, which may have later writes, no restore is offered that was not before.

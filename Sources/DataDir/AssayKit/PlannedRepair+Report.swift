@@ -12,7 +12,8 @@ internal import SchemaFormat
 extension PlannedRepair {
   /// The text form, without line ends.
   package var lines: [String] {
-    let stale = "before you repair, -w json lists these older keys as staleKeys"
+    let stale =
+      "before you repair, -w json lists as staleKeys what a lost revision may have changed"
     return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult
       + otherWays
   }
@@ -81,7 +82,7 @@ extension PlannedRepair {
 
   /// The other ways to treat the database and the WAL of a repair that loses data.
   private var choices: [String] {
-    if let kept = plan.keptHistory, kept.isAsked {
+    if let kept = plan.keptHistory {
       let doubt = "nothing proves that the histories differ; without --keep, a repair may lose less"
       return kept.isProven || plan.report.parts?.backend == nil ? [] : [doubt]
     }
@@ -142,7 +143,7 @@ extension PlannedRepair {
     writer.key("consistent")
     writer.beginObject()
     writer.field("revision", consistent.revision)
-    writer.field("grade", consistent.grade.rawValue)
+    writer.field("grade", consistent.grade.kind.rawValue)
     writer.objects("losses", consistent.losses) { writer, loss in loss.writeFields(to: &writer) }
     writer.endObject()
   }
@@ -166,18 +167,12 @@ extension DataLoss {
 
   /// What is lost, then the first keys.
   package var lines: [String] {
-    guard !keys.isEmpty else {
-      return switch subject {
-      case .revisions, .entries: ["LOSES \(clause); no file tells which keys were written"]
-      case _: ["LOSES \(clause)"]
-      }
-    }
+    guard !keys.isEmpty else { return ["LOSES \(clause)"] }
     let names = keys.prefix(Self.listedCountMax).map { key in
       "      " + (namesKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    let least = subject == .mixedTimes ? "above all " : mayConcernMore ? "at least " : ""
-    return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
+    return ["LOSES \(clause); \(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }
@@ -203,18 +198,19 @@ extension DataLoss {
       writer.field("source", path)
     case .entriesAfter(let index), .truncatedWrites(let index):
       writer.field("firstIndex", index + 1)
-    case .revisions(let ranges, _), .unreadableRows(let ranges):
+    case .revisions(let ranges), .unreadableRows(let ranges):
       writer.objects("revisions", ranges) { writer, range in
         writer.field("first", range.lowerBound)
         writer.field("last", range.upperBound == .max ? nil : range.upperBound)
       }
+    case .anything: writer.objects("revisions", [2]) { $0.field("first", $1) }
     case .rows(let path), .otherHistory(let path): writer.field("source", path)
     case .keptRows(let doubt): writer.field("doubt", doubt.rawValue)
     case .bucket(let bucket): writer.field("bucket", bucket.rawValue)
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
-    case .v2Keys, .writesOfOthers, .mixedTimes, .unloggedRows, .history, .backup,
+    case .v2Keys, .writesOfOthers, .unloggedRows, .history, .backup,
       .told, .leasesOfKeys:
       break
     }

@@ -39,8 +39,8 @@ public struct Verification: Sendable {
   package var reports: [TargetReport]
   /// The comparison of the members; nil with fewer than two.
   package var comparison: MembersReport?
-  /// Which path lies on which branch of which history; nil with fewer than two.
-  package var histories: HistoryTree?
+  /// How every two paths are related; nil with fewer than two.
+  package var histories: SourcePairs?
   /// The figures of each path that could be read.
   public internal(set) var targets: [Target] = []
   /// What was left out of folders of sources, or is not known of the deployment; a line for each.
@@ -157,6 +157,7 @@ extension Verification {
       if place == owner {
         form.planLines = options + (plan.summary.isEmpty ? [] : [plan.summary])
         form.hasChoice = plan.options.count > 1
+        form.hasConflict = form.hasChoice && reports.contains(where: \.hasOtherHistory)
       }
       return (reports.count > 1 ? [shown(report.path) + ":"] : []) + layout(report, form)
     }

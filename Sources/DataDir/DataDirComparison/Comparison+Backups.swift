@@ -21,7 +21,7 @@ extension SourceRelation {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   func forks(_ backup: SourceReader, insideLogOf member: SourceReader) throws -> Bool {
-    guard kind == .forked, let shared = sharedRevision,
+    guard isFork, let shared = sharedRevision,
       let row = try backup.rows().rows.last(where: { $0.sum.main <= shared && !$0.isTombstone })
     else { return false }
     return try member.log().writes.contains { $0.content == row.content }
@@ -97,7 +97,7 @@ extension Comparison {
     let later = try members.filter { backup in
       try backup.parts.layout.isSealable && backup.hasSoundDatabase
         && backup.database?.revision ?? 0 > revision
-        && SourceRelation(member.reader, backup.reader).kind == .forked
+        && SourceRelation(member.reader, backup.reader).isFork
     }
     guard let newest = later.max(by: { $0.database?.revision ?? 0 < $1.database?.revision ?? 0 })
     else { return }
@@ -140,16 +140,6 @@ extension Comparison {
     )
   }
 
-  /// Returns whether a backup with a higher revision than `backup` may be the base of the WAL.
-  private func isOlderThanOrigin(_ backup: ComparedMember) throws -> Bool {
-    try members.contains { origin in
-      try origin.log == nil && origin.database?.revision ?? 0 > backup.database?.revision ?? 0
-        && grouping.positions.contains {
-          try RelatedSources(members[$0].reader, [origin.reader]).relatives[0].mayBeginLog
-        }
-    }
-  }
-
   /// Finds the newest backup that the members have not reached (N3).
   ///
   /// - Throws: `FileError` if a file can no longer be read.
@@ -179,15 +169,14 @@ extension Comparison {
       else { return nil }
       let revision =
         revisions.filter { $0.0 != backup.path }.map(\.1).max() ?? (startsEmpty ? 1 : .max)
-      let views = try logs.flatMap { try RelatedSources($0.reader, [backup.reader]).relatives }
+      let views = try logs.map { try RelatedSource(backup.reader, beside: $0.reader) }
+      // Beside a damaged member, the backup that was restored would look like a later one.
       guard
-        try zip(views, logs).allSatisfy({
-          try $0.use == .everything || $0.mayGoOn(after: revision, of: $1.reader)
-        }),
-        case let isProven = views.contains(where: { $0.use == .everything }),
+        zip(views, logs).allSatisfy({ $0.mayShareLog || !$0.relation.isConflict && $1.isSound }),
+        case let isProven = views.contains(where: \.relation.sharesLog),
         try isProven || backup.reader.isLater(thanEntry: last, revision: revision)
       else { return nil }
-      guard try isProven || !isOlderThanOrigin(backup) else { return nil }
+
       return LaterBackup(position: position, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)
     }
     report.laterBackup = found.max {

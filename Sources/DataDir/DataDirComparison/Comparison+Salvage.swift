@@ -33,7 +33,7 @@ extension Comparison {
       let last = try source.lastRowRevision()
       guard last > newest?.database?.revision ?? 1,
         let base = try bases.filter({ $0.database?.revision ?? .max <= last })
-          .first(where: { try RelatedSources($0.reader, [source]).relatives[0].use == .everything })
+          .first(where: { try SourceRelation($0.reader, source).sharesLog })
       else { continue }
       let count = UInt64(last - (base.database?.revision ?? last))
       let (index, isTooLarge) = base.appliedIndex.addingReportingOverflow(count)

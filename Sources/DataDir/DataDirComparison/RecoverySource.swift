@@ -62,7 +62,7 @@ package struct RecoverySource: Equatable, Sendable {
       return [lostEntries.map { DataLoss(.lost, .entries($0)) }, later].compactMap { $0 }
     }
     return [
-      DataLoss(.lost, .revisions([min(onlyRevision, .max - 1) + 1 ... .max], olderKeyCount: 0))
+      DataLoss(.lost, .revisions([min(onlyRevision, .max - 1) + 1 ... .max]))
     ]
   }
 

@@ -26,8 +26,6 @@ package struct Impact: Equatable, Sendable {
   package enum Outlook: Equatable, Sendable {
     /// A repair loses nothing, may lose something, or does.
     case mended, mayLose, loses
-    /// A repair keeps what can be read, and no file shows what else there was.
-    case mayLoseAnyKey
     /// The other members have everything.
     case replaced
   }
@@ -38,8 +36,6 @@ package struct Impact: Equatable, Sendable {
   package var outlook: Outlook?
   /// Number of keys that are lost, or else of those that the repair mends.
   package var keyCount = 0
-  /// Whether further keys may be lost, which no file shows.
-  package var mayConcernMore = false
   /// Whether these are objects of Kubernetes.
   package var areObjects = false
   /// The name of the one that matters most; nil if it must not be shown.
@@ -56,13 +52,11 @@ package struct Impact: Equatable, Sendable {
     switch outlook {
     case nil: return harm.text
     case .replaced: return "\(harm.text); the other members can replace this one"
-    case .mayLoseAnyKey:
-      return "\(harm.text); a repair may lose any key, also one that no file shows"
     case .mended where keyCount == 0: return "\(harm.text); a repair loses nothing"
     case .mended: return "\(harm.text); \(harm.verb) \(keys); a repair loses nothing"
     case .mayLose, .loses:
       let verb = outlook == .loses ? "loses" : "may lose"
-      let changes = "changes of \(mayConcernMore ? "at least " : "")\(keys)"
+      let changes = "changes of \(keys)"
       return "\(harm.text); a repair \(verb) " + (keyCount == 0 ? "writes" : changes)
     }
   }

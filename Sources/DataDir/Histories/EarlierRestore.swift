@@ -76,47 +76,6 @@ package struct EarlierRestore {
     }
   }
 
-  /// Returns the revisions that the database may have had when a restore began its log.
-  ///
-  /// - Returns: nil if no restore did, or if the rows do not tell.
-  func revisionAtRestore() throws -> ClosedRange<Int64>? {
-    let log = try member.log()
-    guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1
-    else { return nil }
-    let writes = log.writes.prefix { $0.index <= run.upperBound }
-    let positions = Dictionary(writes.indices.lazy.map { (writes[$0].content, $0) }) { first, _ in
-      first
-    }
-    let rows = try member.rows().rows.filter { $0.isIntact && !$0.isTombstone }
-    // A put may repeat what the backup had, so the rows of the log are the last ones.
-    var logged =
-      try hasNoRowOfItsLog() ? [] : Array(rows.reversed().prefix { positions[$0.content] != nil })
-    // Only a content that is written once tells which entry has made its row.
-    let uses = Dictionary(
-      (logged.map(\.content) + writes.map(\.content)).map { ($0, 1) },
-      uniquingKeysWith: +
-    )
-    if logged.contains(where: { uses[$0.content] == 2 }) {
-      logged.removeAll { uses[$0.content] != 2 }
-    }
-    guard
-      let first = logged.min(by: {
-        (positions[$0.content] ?? 0, $1.sum.main) < (positions[$1.content] ?? 0, $0.sum.main)
-      }),
-      let position = positions[first.content]
-    else {
-      let hasNone = !writes.contains { $0.index <= member.consistentIndex ?? .max }
-      let showsEnd =
-        try member.rows().shown.last?.upperBound == HashedRows.end && !member.damage.hidesEnds
-      return try hasNone && (!member.isDamaged || showsEnd) && !rows.isEmpty
-        ? member.revision()...member.revision() : nil
-    }
-    let earlier = writes[..<position].filter { $0.index < writes[position].index }
-    let certain = earlier.filter { $0.kind == .put && $0.succeeds(at: -1) == true }
-    let counts = [earlier, log.mayRefuse ? [] : certain].map { Int64(Set($0.map(\.index)).count) }
-    return first.sum.main - 1 - counts[0]...first.sum.main - 1 - counts[1]
-  }
-
   /// Returns whether two members without errors were restored from backups of different revisions.
   ///
   /// They then have the same entries, but the same put has a different revision on each.
@@ -160,13 +119,20 @@ package struct EarlierRestore {
     {
       return true
     }
-    guard let index = member.consistentIndex, let fit = try OriginFit(member, under: member) else {
+    guard let index = member.consistentIndex, let pending = try pendingWrites() else {
       return false
     }
-    if fit.isProven, fit.firstIndex <= index { return true }
+    // An entry that was applied has replaced the row that it expects, unless it was refused.
+    if pending.count(where: { $0.index <= index }) > 1,
+      try !member.log().mayRefuse && !member.mayRefuse(),
+      let last = try member.lastPut(),
+      try !member.log().writes.contains(where: { $0.content == last.content })
+    {
+      return true
+    }
     // The skipped entries may only have created keys.
     guard case let log = try member.log(), try hasNoRowOfItsLog() else { return false }
-    if try isBackupWithoutPuts(upTo: index, fit) { return true }
+    if try isBackupWithoutPuts(upTo: index, pending) { return true }
     // The members are those of another cluster, and so many puts are unlikely to be all rejected.
     if member.report?.findings.contains(where: { $0.problem == .databaseForeign }) == true,
       member.term != nil,
@@ -178,8 +144,22 @@ package struct EarlierRestore {
     guard index > log.runs.last?.upperBound ?? 0, try !log.mayRefuse && !member.mayRefuse() else {
       return false
     }
-    return fit.storedCount >= 2
+    return pending.count > 1
       || member.compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
+  }
+
+  /// Returns the writes of a restored WAL that expect a row which a sound database still serves.
+  ///
+  /// - Returns: nil if no restore began the WAL, or the database is damaged.
+  private func pendingWrites() throws -> [HashedWrite]? {
+    let log = try member.log()
+    guard let start = log.restoreIndex, log.runs.first?.lowerBound ?? .max <= start + 1,
+      try member.isSound()
+    else { return nil }
+    let live = try member.liveRows(at: .max)
+    return log.writes.filter { write in
+      live[write.content.key].map { $0.sum.main == write.expectedRevision } == true
+    }
   }
 
   /// Returns whether etcd has applied the WAL of a restore to an empty database.
@@ -228,7 +208,7 @@ package struct EarlierRestore {
   ///
   /// The caller has found no row that comes from the WAL. A backup taken after the restore looks
   /// the same only if the member rejected every put, which we assume it did not.
-  private func isBackupWithoutPuts(upTo index: UInt64, _ fit: OriginFit) throws -> Bool {
+  private func isBackupWithoutPuts(upTo index: UInt64, _ pending: [HashedWrite]) throws -> Bool {
     guard member.report?.parts?.backend?.hasTrailer == true, let wal = member.report?.parts?.wal,
       try index <= wal.lastValidIndex || member.compactRevision == 0 || isBehindClients(),
       try member.pairs(of: .alarm).pairs.isEmpty,
@@ -241,7 +221,7 @@ package struct EarlierRestore {
       Set(try member.rows().rows.lazy.map(\.content.key))
     )
     let hasDeletion = applied.contains { $0.kind == .deletion || $0.isWide }
-    return fit.firstIndex <= index
+    return pending.first?.index ?? .max <= index
       || applied.contains { write in
         // A create-if-absent transaction leaves a row, unless the key is deleted later.
         let isAbsent = !hasDeletion && !keys.contains(write.content.key)

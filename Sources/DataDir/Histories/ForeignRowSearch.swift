@@ -57,18 +57,7 @@ struct ForeignRowSearch {
   }
 
   /// What the rows show without a replay.
-  var overlap: LogOverlap {
-    let (endsInLog, foreign) = (endsInLog, puts.lazy.filter { !$0.isLogged }.map(\.row.sum.main))
-    let fork = firstShared.flatMap { shared in foreign.first { $0 > shared.revision } } ?? 0
-    return LogOverlap(
-      hasSharedRow: firstShared != nil,
-      endsInLog: endsInLog,
-      sharedRevision: endsInLog ? 0 : ties.first?.revision ?? 0,
-      forkRevision: fork,
-      lastForeignRevision: foreign.last ?? 0,
-      possibleFork: possibleFork
-    )
-  }
+  var overlap: LogOverlap { LogOverlap(hasSharedRow: firstShared != nil, endsInLog: endsInLog) }
 
   /// Whether the last rows are those of the last applied puts.
   private var endsInLog: Bool {
@@ -258,44 +247,6 @@ struct ForeignRowSearch {
       tail.count < puts.count, log.writes.contains(where: { $0.index >= first })
     else { return [] }
     return tail.filter { !$0.isTouched && $0.isReached }
-  }
-
-  /// The last tie before rows that may be foreign, with 0 for none; nil if nothing suggests a fork.
-  ///
-  /// A database without a row of the WAL may be an older or a later one, or was copied here.
-  private var possibleFork: Ties.Tie? {
-    guard let last = puts.last, let end = log.runs.last?.upperBound else { return nil }
-    let written = log.writes.filter { $0.kind == .put }
-    // An old database that has applied none of these puts can match one only by a repeated value.
-    if isWhole, applied < written.first?.index ?? 0, log.runs[0].lowerBound > applied,
-      member.hasError(.databaseBehindSnapshot)
-    {
-      return (0, 0)
-    }
-    guard !last.isLogged else {
-      // The last row of a database from before a restore can have a value that this WAL writes, too.
-      guard isWhole, applied > end, log.restoreIndex != nil else { return nil }
-      let made = LoggedRows(rows, log, applied: applied, compacted: member.compactRevision)
-      return !made.isConvincing && made.missingCount >= countMin ? (0, 0) : nil
-    }
-    let isLinked = [applied, max(applied, end)].contains { index in
-      LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isEvidence
-    }
-    guard isLinked || !ties.isEmpty else {
-      // No put has been applied yet, or the damage has taken the rows of a few.
-      let isBefore =
-        applied < written.first?.index ?? 0 && member.report?.parts?.wal?.term(at: applied) != nil
-      let isShort = Set(written.map(\.content)).count < (isWhole ? 1 : countMin)
-      let isContradicted = member.hasError(.indexTerm) || member.hasError(.databaseBehindSnapshot)
-      return isShort || (isBefore || applied == log.restoreIndex) && !isContradicted ? nil : (0, 0)
-    }
-    if applied > end, let wrong = puts.first(where: \.row.isRefuted) {
-      return chain.last { $0.revision < wrong.row.sum.main } ?? (0, 0)
-    }
-    let tie = chain.last ?? (0, 0)
-    // The consistent index is missing, or is one of another WAL.
-    let isOutside = tie.entry > applied && written.last?.index ?? 0 > tie.entry
-    return isOutside || undoneCount > 0 || member.hasError(.indexTerm) ? tie : nil
   }
 
   /// The number of keys that lack a put after the last tie, in a whole tree that is ahead of the WAL.

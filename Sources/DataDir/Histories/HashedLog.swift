@@ -49,8 +49,6 @@ package struct HashedLog: Sendable {
     [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
   /// Index of the first login, which a server logs only while auth is on.
   package internal(set) var firstLoginIndex: UInt64?
-  /// The first request after a restore that has an auth revision in its header.
-  var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
   package internal(set) var droppedByForce: [ClosedRange<UInt64>] = []
   /// Whether the WAL has a client's write through the v2 API.
@@ -280,9 +278,7 @@ package struct HashedLog: Sendable {
       hasV2Writes = EntryPayload(forV2Store: entry, data)?.isV2Write == true
     }
     if field == 10 || field >= 1000 { noteAlarmOrAuth(entry, data, field: Int(field)) }
-    if restoreIndex != nil, firstAuthRevision == nil {
-      firstAuthRevision = Self.authRevision(in: data).map { (entry.index, $0) }
-    }
+
     if field == 8, case .leaseGrant(let grant) = Self.request(in: data) {
       grants.append((entry.index, entry.term, grant.id))
     }
@@ -380,13 +376,8 @@ package struct HashedLog: Sendable {
     InternalRaftRequest(ifValid: data)?.request
   }
 
-  /// Reads `header.auth_revision` without decoding the request; nil if it has none.
-  private static func authRevision(in data: RawSpan) -> UInt64? {
-    guard let header = data.field(100, of: 0..<data.byteCount),
-      let revision = RequestHeader(ifValid: data.extracting(header))?.authRevision
-    else { return nil }
-    return revision > 0 ? revision : nil
-  }
+  /// The last entry that the repair which began it has taken from older files; 0 for none.
+  package var repairedIndex: UInt64 { lastCopiedIndex ?? repairIndex ?? 0 }
 
   /// Returns the entry at an index; nil if the log lacks it.
   package func entry(at index: UInt64) -> HashedEntry? {

@@ -128,6 +128,14 @@ package enum LogEvidence {
 
   /// Compares the rows of a database with the entries that it says it has applied.
   static func fit(_ database: SourceReader, into source: SourceReader) throws -> Outcome {
+    let outcome = try compare(database, withEntriesOf: source)
+    return try outcome.conflict != nil && SourceRelation.mayBeOrigin(source, database)
+      ? Outcome() : outcome
+  }
+
+  private static func compare(_ database: SourceReader, withEntriesOf source: SourceReader) throws
+    -> Outcome
+  {
     let log = try source.log()
     guard let applied = database.consistentIndex, !log.entries.isEmpty, !log.isUnused else {
       return Outcome()
@@ -143,12 +151,8 @@ package enum LogEvidence {
     let writes = log.writes.prefix { $0.index <= applied }
     let rows = RowList(try database.rows().rows).keeping(\.isReached)
     let made = LoggedRows(rows, log, applied: applied, compacted: database.compactRevision)
-    let isContinued = try log.runs.last?.contains(applied &+ 1) == true && database.isSound()
     let lastLogged = try made.isEvidence || !database.isSound() ? made.lastLoggedRow : nil
-    outcome.revision =
-      lastLogged.map { rows[$0].sum.main }
-      ?? lastExpected(of: rows, log.writes.dropFirst(writes.count), follow: isContinued)
-    outcome.hasWeakMatch = outcome.revision == nil && made.lastLoggedRow != nil
+    outcome.revision = lastLogged.map { rows[$0].sum.main }
     if outcome.revision != nil { outcome.shared = .loggedRows }
     if let term = database.term {
       outcome.conflict = log.firstCommitted(against: term, at: applied).map(Evidence.otherEntry)
@@ -176,29 +180,4 @@ package enum LogEvidence {
     return outcome
   }
 
-  /// Returns the last of some rows, if later transactions compare many keys with their revisions.
-  ///
-  /// With `follow`, no entry is missing between the rows and the writes. The first write to a key
-  /// then counts as a mismatch also if it expects a revision after the last row.
-  private static func lastExpected(
-    of rows: RowList,
-    _ writes: ArraySlice<HashedWrite>,
-    follow: Bool
-  ) -> Int64? {
-    let last = follow ? .max : rows.last?.sum.main ?? 1
-    let newest = NewestRows(rows)
-    var seen = Numbering()
-    var (matches, otherCount) = ([Int64](), 0)
-    for write in writes {
-      // No key has revision 1, so such a transaction fails on any database.
-      guard write.expectedRevision != 1, seen[write.content.key] == nil else { continue }
-      seen.insert(write.content.key)
-      guard let own = newest[write.content.key]?.sum.main, let expected = write.expectedRevision,
-        expected > 0, expected <= last
-      else { continue }
-      if own == expected { matches.append(own) } else { otherCount += 1 }
-    }
-    // A twin cluster may have written a few keys at the same revisions.
-    return matches.count >= 16 && matches.count > 8 * otherCount ? matches.max() : nil
-  }
 }

@@ -62,7 +62,7 @@ extension LogFacts {
       let doubted = log.beforeDamage.filter { !$0.indexes.isEmpty }.map { ClosedRange($0.indexes) }
       committed = (first...last).subtracting(doubted)
     }
-    repairedIndex = log.lastCopiedIndex ?? log.repairIndex ?? 0
+    repairedIndex = log.repairedIndex
     let revocations = log.writes.filter { $0.kind == .revocation }.map { ($0.index, $0.lease) }
     changes =
       (log.grants.map { ($0.index, $0.lease) } + revocations).map {

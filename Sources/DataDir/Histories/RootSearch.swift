@@ -47,7 +47,11 @@ package struct RootSearch {
       let sizes =
         database.isPageSizeKnown ? [database.pageByteCount] : DatabaseFile.usualPageByteCounts
       for size in sizes {
-        let found = try searchRoots(in: file, pageByteCount: size)
+        let found = try searchRoots(
+          in: file,
+          pageCount: database.byteCount / size,
+          pageByteCount: size
+        )
         trees = found.filter { tree in known.map { $0 < rank(of: tree) } ?? true } + trees
         if !found.isEmpty { break }
       }
@@ -62,9 +66,9 @@ package struct RootSearch {
 
   private func searchRoots(
     in file: any ReadableFile,
+    pageCount: Int,
     pageByteCount: Int
   ) throws -> [SalvageTree] {
-    let pageCount = file.byteCount / pageByteCount
     let piecePageCount = max(1, (1 << 20) / pageByteCount)
     var found: [SalvageTree] = []
     for first in stride(from: 2, to: pageCount, by: piecePageCount) {

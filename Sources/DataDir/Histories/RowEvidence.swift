@@ -97,13 +97,11 @@ enum RowEvidence {
     }
     if let fork { shared = pairs[fork].shared }
     let conflict = fork.map { SourceRelation.Evidence.otherRow(pairs[$0].left.sum.main) }
-    let near = pairs.last { $0.left.content.key == $0.right.content.key }?.left.sum.main
-    let compared = fork == nil ? shared.map { max($0, near ?? 0) } : nil
     return Outcome(
       shared: shared.map(SourceRelation.Evidence.sameRow),
       conflict: conflict,
       revision: shared,
-      comparedRevision: compared,
+
       similarRevision: fork == nil ? pairs.last?.left.sum.main : nil
     )
   }

@@ -32,22 +32,6 @@ extension SourceReader {
     try !rows().rows.contains(where: \.isIntact) && !log().entries.contains(where: \.isUnique)
   }
 
-  /// Returns whether it has neither a row nor a WAL entry.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  func hasNoData() throws -> Bool { try rows().rows.isEmpty && log().entries.isEmpty }
-
-  /// Returns whether it is a damaged single member that has no row, and no write in its WAL.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  func isAloneWithoutKeys() throws -> Bool {
-    // If etcd has made a new WAL and database, only the old snapshot files show the loss.
-    let hasOldSnapshot = report?.findings.contains { $0.problem == .snapshotAhead } == true
-    return try report?.verdict == .errors && report?.parts?.members.count == 1
-      && log().writes.isEmpty && !rows().rows.contains(where: \.isIntact)
-      && (hasOldSnapshot || !isSound())
-  }
-
   /// Returns the last row of its tree that is no tombstone.
   ///
   /// - Throws: `FileError` if the database cannot be read.
@@ -157,7 +141,7 @@ extension SourceReader {
   /// Returns the highest index that the WAL or the database has.
   ///
   /// - Throws: `FileError` if the WAL cannot be read.
-  func lastIndex() throws -> UInt64 {
+  package func lastIndex() throws -> UInt64 {
     max(try log().runs.last?.upperBound ?? 0, consistentIndex ?? 0)
   }
 
@@ -179,6 +163,8 @@ extension SourceReader {
   /// Returns the ids of the present and the removed members that database and log name, as text.
   func memberIDs() throws -> Set<[UInt8]> {
     let parts = report?.parts
+    // The rest of a damaged WAL may name only some of them.
+    guard try parts?.wal?.isWhole == true || !pairs(of: .members).pairs.isEmpty else { return [] }
     let removed = parts?.membership(at: parts?.wal?.lastValidIndex ?? 0).removed ?? []
     let logged =
       (parts?.members ?? []).map(\.id) + removed + [try log().metadata?.nodeID].compactMap { $0 }

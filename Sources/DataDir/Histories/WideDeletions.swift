@@ -1,4 +1,6 @@
+internal import ByteCoding
 internal import DataDirCheck
+internal import EtcdMessages
 
 /// The range deletions and lease revocations of some entries, which do not name their keys.
 package struct WideDeletions {
@@ -16,5 +18,12 @@ package struct WideDeletions {
   /// Returns whether one of them deletes a key; `lease` is its lease ID, or 0.
   package func delete(_ key: RawSpan, lease: Int64) -> Bool {
     leases.contains(lease) || ranges.contains(key)
+  }
+}
+
+extension HashedLog {
+  /// Returns whether an entry after an index deletes a range with a key.
+  package func deletesRange(with key: [UInt8], after index: UInt64) -> Bool {
+    ranges.reversed().prefix { $0.index > index }.contains { $0.keys.contains(key.rawSpan) }
   }
 }

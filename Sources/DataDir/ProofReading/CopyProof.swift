@@ -1,5 +1,6 @@
 internal import DataDirCheck
 internal import DataDirReading
+package import Environment
 internal import EtcdMessages
 internal import Findings
 package import Histories
@@ -13,6 +14,8 @@ internal import SchemaFormat
 /// result has no WAL, snapshots or free pages, so no later check would see a loss that these show.
 package struct CopyProof {
   private let proof: Proof
+  /// The last entry that the copy has applied.
+  private let last: UInt64
 
   /// Checks that a database and some entries are all that the sources have.
   ///
@@ -20,12 +23,19 @@ package struct CopyProof {
   ///   - base: The source of the database; nil if the entries begin with the first.
   ///   - last: The last entry that the copy has applied.
   ///   - sources: The verified paths; the first is the one that is copied.
+  ///   - isDatabase: Whether a database is written, which is then held to the proof, too.
   /// - Throws: `FileError` if a file cannot be read.
-  package init(of base: SourceReader?, through last: UInt64, in sources: [SourceReader]) throws {
+  package init(
+    of base: SourceReader?,
+    through last: UInt64,
+    in sources: [SourceReader],
+    isDatabase: Bool = false
+  ) throws {
+    self.last = last
     let all = sources + [base].compactMap { base in sources.contains { $0 === base } ? nil : base }
     var facts = try all.map(SourceFacts.init)
     for position in facts.indices where position == 0 || position >= sources.count {
-      (facts[position].isOwn, facts[position].isDiscarded) = (true, true)
+      facts[position].isOwn = true
     }
     // A single file lacks the later writes of its member anyway, whatever its free pages show.
     if !facts[0].isDirectory {
@@ -39,8 +49,7 @@ package struct CopyProof {
       claim.begin(with: all[position], facts[position])
     }
     if claim.start.index == 0, claim.start.rows.isEmpty, last > 0 { claim.base = .empty }
-    claim.takeStartAsResult()
-    claim.result.consistentIndex = claim.start.index
+    claim.result.consistentIndex = isDatabase ? max(last, claim.start.index) : claim.start.index
     claim.result.isAlone = sources[0].report?.parts?.needsOthers != true || !facts[0].isDirectory
     claim.log = facts.compactMap(\.log).filter { $0.runs.holds(last) && $0.reader != nil }
       .max { $0.entries.last?.term ?? 0 < $1.entries.last?.term ?? 0 }
@@ -56,7 +65,7 @@ package struct CopyProof {
   /// - Returns: The reason, as a clause.
   package func doubt(hasOnlyKeys: Bool = false) -> String? {
     // A copy drops no member, and has no v2 store, which the verbs say themselves.
-    for clause in Proof.Clause.allCases where clause != .quorum {
+    for clause in Proof.Clause.allCases where clause != .quorum && clause != .result {
       for objection in proof.objections(to: clause) {
         switch objection.subject {
         case .v2Keys, .bucket(.members): continue
@@ -69,5 +78,18 @@ package struct CopyProof {
       }
     }
     return nil
+  }
+
+  /// Reads the written database, and returns how it differs from what the entries make; nil if not.
+  ///
+  /// - Throws: `FileError` if it cannot be read.
+  package func fault(in written: SourceReader, on files: any FileSystem, progress: any ProgressSink)
+    throws -> String?
+  {
+    var result = RepairResult(consistentIndex: last, lastIndex: last)
+    try result.read(written, on: files, progress: progress)
+    // The verbs name the users without a password themselves.
+    let objection = proof.objections(toWritten: result).first { $0.subject != .passwords }
+    return objection.map { "it loses " + DataLoss($0.kind, $0.subject).clause }
   }
 }

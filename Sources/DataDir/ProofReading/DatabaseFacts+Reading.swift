@@ -39,7 +39,11 @@ extension DatabaseFacts {
     let faults = report.findings.filter { $0.severity == .error && $0.problem.layer == .bolt }
     isReadable =
       backend?.isWhole == true || !faults.isEmpty && faults.allSatisfy { $0.problem == .orphanRows }
-    let hasLostPage = report.findings.contains { $0.problem == .metaStale }
+    let isAhead = index ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
+    let isRestored = report.parts?.wal?.isRestored == true || revision - 1 > index ?? .max
+    let hasLostPage =
+      report.findings.contains { $0.problem == .metaStale }
+      || isAhead && !isRestored && backend?.hasLaterRoot == true
     let mayBeMixed = hasLostPage && report.parts?.wal.map(mayHideOldPage) == true
     isWhole = backend?.isWhole == true && !mayBeMixed && !damage.isDamaged && !damage.hasWrongRows
     hasLostWrites = damage.isMixed || damage.mayBeUnwritten
@@ -70,10 +74,23 @@ extension DatabaseFacts {
     }
     // The free pages of a backup were copied while its member went on writing.
     guard report.kind != .backup, let backend else { return }
-    (freeRoots, looseRevision) = (backend.freeRoots, try LooseRevisions(source).all().max() ?? 0)
+    (freeRoots, looseRevision) = (
+      try marks(among: backend.freeRoots, of: source), try LooseRevisions(source).all().max() ?? 0
+    )
     guard !damage.isDamaged else { return }
     laterRows = RowList(try source.rows(on: backend.newerOrphans.map(\.page)))
       .keeping { [revision] in $0.sum.main > revision }.inOrder { $0.revision < $1.revision }
+  }
+
+  /// Returns the free root pages that are marks.
+  ///
+  /// In a restored member, one may be the backup's; it is not if it has a row that this WAL has
+  /// written. Only a restore leaves more revisions than entries.
+  private func marks(among roots: [RootMarks], of source: SourceReader) throws -> [RootMarks] {
+    let log = try source.log()
+    guard log.restoreIndex != nil || revision - 1 > index ?? .max else { return roots }
+    let last = rows.last { $0.isReached && $0.isPut }
+    return log.writes.contains { $0.content == last?.content } ? roots.filter(\.hasPresentRows) : []
   }
 
   /// Whether a WAL cannot show an old page, on a disk that is known to have lost writes.
@@ -100,6 +117,7 @@ extension DatabaseFacts {
     }
     if let bucket = finding.place.bucket.flatMap(EtcdBucket.init), bucket != .key, bucket != .meta {
       if finding.problem.layer != .bolt { damagedBuckets.insert(bucket) }
+      if finding.has(.foundByReplay) { refutedBuckets.insert(bucket) }
       return
     }
     isWhole = false

@@ -48,7 +48,7 @@ package struct ReplacementProof {
   /// - Throws: `FileError` if a file cannot be read.
   package init(of member: SourceReader, by others: Others) throws {
     var (own, base) = (try SourceFacts(member), try SourceFacts(others.backup))
-    (own.isOwn, own.isDiscarded) = (true, true)
+    own.isOwn = true
     // Not every entry moves the consistent index.
     let index = max(base.database?.index ?? 0, others.appliedIndex)
     base.database?.index = index
@@ -58,12 +58,12 @@ package struct ReplacementProof {
     (claim.result.isAlone, claim.runningQuorum) = (false, others.quorum)
     let proof = try Proof(of: claim, in: [own])
     isBackupDamaged = proof.outcome(of: .base) != .holds
-    let objections = Proof.Clause.allCases.flatMap(proof.objections)
+    let found =
+      proof.grade == .whole ? [] : Difference(of: claim, by: proof, in: [own]).losses(by: proof)
 
     let stored = claim.start.rows
     func theirs(_ row: HashedRow) -> RowSum? {
-      stored[stored.firstIndex(from: row.revision)...].prefix { $0.revision == row.revision }.last?
-        .sum
+      stored.at(row.revision).last?.sum
     }
     let rows = own.database?.rows.keeping(\.isReached) ?? []
     let rest = rows.keeping { theirs($0)?.isEqual(to: $0.sum) != true }
@@ -72,10 +72,10 @@ package struct ReplacementProof {
     compactedCount = rest.count { [compaction = claim.start.compaction] in
       theirs($0) == nil && $0.sum.main <= compaction
     }
-    let names = try Self.keys(differing.union(objections.flatMap(\.keys)), in: member)
+    let names = try Self.keys(differing.union(found.flatMap(\.allKeys)), in: member)
     differingKeys = differing.compactMap { names[$0] }.sorted { $0.lexicographicallyPrecedes($1) }
-    losses = objections.map {
-      DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] } + $0.names)
+    losses = found.map {
+      DataLoss($0.kind, $0.subject, keys: $0.allKeys.compactMap { names[$0] } + $0.names)
     }
   }
 

@@ -1,30 +1,32 @@
 package import Findings
-internal import SchemaFormat
 
-/// Why a clause does not hold, and what is at stake.
+/// Why a clause does not hold.
 package struct Objection: Equatable, Sendable {
   /// How sure the loss is.
   package var kind: DataLoss.Kind
   /// What it is about.
   package var subject: DataLoss.Subject
-  /// Hashes of the keys that it concerns, as far as a source has them.
-  package var keys: Set<UInt64>
-  /// The leases, users or roles that it concerns.
-  package var names: [[UInt8]] = []
-  /// The source whose marks the result does not reach; nil for any other objection.
+  /// The source that gives rise to it; nil if it is about the claim itself.
   package var path: String?
+  /// Hashes of the keys whose rows it doubts, although the result has them.
+  package var doubtedKeys: Set<UInt64> = []
+  /// The leases, users, roles or members that it is about.
+  package var names: [[UInt8]] = []
 
-  init(
-    _ kind: DataLoss.Kind,
-    _ subject: DataLoss.Subject,
-    keys: Set<UInt64> = [],
-    of path: String? = nil
-  ) {
-    (self.kind, self.subject, self.keys, self.path) = (kind, subject, keys, path)
+  /// Nothing shows what the result should have.
+  static let anything = Objection(.mayBeLost, .anything)
+
+  init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, of path: String? = nil) {
+    (self.kind, self.subject, self.path) = (kind, subject, path)
   }
 
-  init(_ kind: DataLoss.Kind, _ bucket: EtcdBucket, names: [[UInt8]] = []) {
-    self.init(kind, .bucket(bucket))
-    self.names = bucket == .alarm ? [] : names.sorted { $0.lexicographicallyPrecedes($1) }
+  init(_ doubt: DataLoss.Doubt, about keys: Set<UInt64> = [], of path: String? = nil) {
+    self.init(.doubtful, .keptRows(doubt), of: path)
+    doubtedKeys = keys
+  }
+
+  init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, names: [[UInt8]]) {
+    self.init(kind, subject)
+    self.names = names.sorted { $0.lexicographicallyPrecedes($1) }
   }
 }

@@ -1,5 +1,5 @@
 package import DataDirCheck
-internal import Findings
+package import Findings
 
 /// The only code that may say that a repair loses nothing.
 ///
@@ -11,7 +11,7 @@ internal import Findings
 /// was written there and belongs with the WAL beside it, and etcd has rightly applied the entries
 /// that are gone. A write that left no trace cannot be named. The replay is faithful, and rows or
 /// entries with the same hashes are the same.
-package struct Proof: Sendable {
+package struct Proof: Grading, Sendable {
   /// What is checked; each has a file in `Clauses`.
   package enum Clause: String, CaseIterable, Sendable {
     /// The first state is one that the cluster had.
@@ -40,23 +40,20 @@ package struct Proof: Sendable {
     case undecided
   }
 
-  /// What is proven of a result.
-  package enum Grade: String, Sendable {
-    /// Nothing is lost.
-    case whole
-    /// It is a state that the cluster had; later writes may be lost.
-    case earlier
-    /// Neither.
-    case unproven
-  }
-
   /// The lagging members without whose WALs no quorum is met; no file tells one from an old copy.
   package let laggingPaths: [String]
   /// The revision that the entries lead to, before any bump.
   package let lastRevision: Int64
   /// The entries that lead to the result.
   package let entries: EntrySequence
-  private let rows: RowList
+  /// The rows of the base, and all that these entries make.
+  package let rows: RowList
+  /// The leases, users, roles and alarms after the last entry.
+  package let settings: Settings
+  /// The sources that are shown to be of the result's history.
+  package let pathsOfHistory: Set<String>
+  /// For each WAL of which a later term has overwritten some entries, the first of them.
+  package private(set) var overwrittenIndexes: [String: UInt64] = [:]
   /// A clause that is missing here was not checked.
   private var checked: [Clause: [Objection]] = [:]
   private let resultClause: ResultClause
@@ -73,8 +70,13 @@ package struct Proof: Sendable {
     let logs = IntactLogs(pool)
     (rows, lastRevision) = (pool.history.rows, pool.revision)
     laggingPaths = logs.laggingPaths
-    entries = pool.run
+    (entries, settings) = (pool.run, pool.history.settings)
+    pathsOfHistory = Set(pool.sources.filter(pool.isOfHistory).map(\.path))
     resultClause = ResultClause(pool)
+    for source in pool.sources {
+      guard case .overwritten(let first) = pool.conflict(of: source) else { continue }
+      overwrittenIndexes[source.path] = first
+    }
     checked[.base] = BaseClause(pool).objections()
     // A link that cannot be checked stays undecided.
     checked[.link] = LinkClause(pool, logs).objections(baseHolds: checked[.base] == [])
@@ -87,7 +89,7 @@ package struct Proof: Sendable {
   }
 
   /// What is proven.
-  package var grade: Grade {
+  package var grade: Grade.Kind {
     let open = Clause.allCases.filter { outcome(of: $0) != .holds }
     guard !open.isEmpty else { return .whole }
     return open.allSatisfy { $0 == .end || $0 == .quorum } ? .earlier : .unproven
@@ -110,8 +112,8 @@ package struct Proof: Sendable {
     LiveKeys(rows, at: min(revision, lastRevision)).all
   }
 
-  /// Returns what is wrong with the written files, beyond what was known of the plan.
+  /// Returns what is wrong with the written files.
   package func objections(toWritten result: RepairResult) -> [Objection] {
-    resultClause.objections(to: result).filter { !objections(to: .result).contains($0) }
+    resultClause.objections(to: result)
   }
 }

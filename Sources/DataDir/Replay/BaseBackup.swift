@@ -29,8 +29,15 @@ package struct BaseBackup: Sendable {
     guard !own.isFar, let report = own.report, let wal = report.parts?.wal,
       !wal.beginsWithoutDatabase, let first = wal.firstIndex, let applied = own.consistentIndex
     else { return nil }
-    let sound = try related.withoutUnproven().relatives.filter {
-      $0.use == .everything && !$0.isAssumed && $0.source.report?.verdict != .errors
+    // The repair that began this WAL may have given up rows of older files.
+    let repaired = try own.log().repairedIndex
+    let sound = try related.relatives.filter { relative in
+      let (source, relation) = (relative.source, relative.relation)
+      let isShownToItsEnd =
+        try relation.evidence == .loggedRows || source.layout.kind == .dataDir
+        || relation.sharedRevision ?? 0 >= source.revision()
+      return relation.sharesLog && isShownToItsEnd && source.report?.verdict != .errors
+        && source.consistentIndex ?? 0 > repaired
     }.map(\.source)
     let hasPeer = sound.contains {
       $0.layout.kind == .dataDir && $0.report?.facts.memberID != report.facts.memberID

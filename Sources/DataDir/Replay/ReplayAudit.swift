@@ -70,13 +70,10 @@ package struct ReplayAudit<Runner: WorkRunner> {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func parts(of whole: SourceReader, beside own: SourceReader) throws -> [SourceReader] {
-    // A database without the restored keys has nothing that the WAL lacks.
-    if whole.damage.lacksRestoredData, !whole.isFar, let log = whole.layout.wal?.path {
-      return try parts(at: [log], of: whole)
-    }
+
     // Do not split if both members have such rows: the whole cluster may be serving them.
     guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
-      try EarlierRestore(whole).hasForeignDatabase()
+      try EarlierRestore(whole).hasForeignDatabase() || whole.damage.lacksRestoredData
         || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
       let log = whole.layout.wal?.path, let database = whole.layout.database?.path
     else { return [whole] }

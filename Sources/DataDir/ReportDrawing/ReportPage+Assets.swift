@@ -48,16 +48,6 @@ extension ReportPage {
     .legend { display: flex; flex-wrap: wrap; gap: 2px 18px; margin: 10px 0 4px; padding: 0;
       list-style: none; font-size: 13px; }
     .legend i { width: 12px; margin: 0 6px -1px 0; }
-    .tree { flex: 1; margin: 0 0 0 6px; padding: 0; border-left: 2px solid var(--branch);
-      list-style: none; }
-    .tree li { position: relative; padding: 6px 0 6px 16px; }
-    .tree .stop::before { content: ""; position: absolute; top: 11px; left: -7px; width: 12px;
-      height: 12px; border-radius: 50%; background: var(--branch); }
-    .tree .fork { padding: 6px 0 0; }
-    .tree .fork > b { padding-left: 16px; color: var(--warning); }
-    .tree .fork > div { display: flex; align-items: flex-start; margin: 4px 0 0 -2px;
-      border-top: 2px solid var(--branch); }
-    .tree .tree { margin: 0; }
     .map, .lane { position: relative; }
     canvas { display: block; width: 100%; image-rendering: pixelated; cursor: crosshair; }
     .ring { position: absolute; width: 30px; height: 30px; margin: -15px; border-radius: 50%;

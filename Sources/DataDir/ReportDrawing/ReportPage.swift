@@ -12,7 +12,7 @@ package import Histories
 package struct ReportPage {
   private let reports: [TargetReport]
   private let comparison: MembersReport?
-  private let histories: HistoryTree?
+  private let histories: SourcePairs?
   private let failures: [String]
   private let headline: String?
   private let plan: RecoveryPlan?
@@ -32,7 +32,7 @@ package struct ReportPage {
     _ reports: [TargetReport],
     comparison: MembersReport?,
     plan: RecoveryPlan? = nil,
-    histories: HistoryTree? = nil,
+    histories: SourcePairs? = nil,
     failures: [String] = [],
     headline: String? = nil
   ) {
@@ -71,7 +71,11 @@ package struct ReportPage {
       <style>\(Self.style)</style></head><body>
       \(verdict(of: paths))
       """
-    if let histories { html.add(histories.markup) }
+    if let histories {
+      html.add("<section><h2>Histories</h2>")
+      for line in histories.lines { html.add("<p>\(line)</p>") }
+      html.add("</section>\n")
+    }
     if reports.count > 1 { html.add(members) }
     for (place, report) in reports.enumerated() {
       html.add("<section id='path-\(place)'><h2>\(report.path)</h2>\n")

@@ -113,7 +113,9 @@ struct MemberRepairTests {
   }
 
   @Test(arguments: [7, 8] as [UInt64])
-  func `a database older than the purged log cannot be used, and the loss is named`(last: UInt64)
+  func `a database that shares nothing with the purged log is used, and proves nothing`(
+    last: UInt64
+  )
     throws
   {
     var directories = MembersRecipe.healthy
@@ -121,10 +123,8 @@ struct MemberRepairTests {
     directories[2].image.rollBack(to: last)
     let report = try compared(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"])
     let plan = try #require(report.plan)
-    #expect(plan.summary.contains("Let m3 go on alone") && plan.options[0].grade != .whole)
-    let asides = plan.steps.filter(\.purpose.setsAside)
-    #expect(Set(asides.compactMap(\.directory)) == ["m1", "m2"])
-    #expect(asides.first?.losses.flatMap(\.keys).contains(Array("key-5".utf8)) == true, "\(asides)")
-    #expect(report.fates == [.replaced, .replaced, .repaired])
+    #expect(plan.summary.contains("go on alone") && plan.options[0].grade == .unproven)
+    #expect(plan.options[0].losses.unservedKeys == [])
+    #expect(Set(plan.options[0].steps.filter(\.purpose.setsAside).map(\.directory)).count == 2)
   }
 }

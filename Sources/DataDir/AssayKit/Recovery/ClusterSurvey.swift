@@ -147,7 +147,7 @@ struct ClusterSurvey {
     }
     let last = offer.prospect.lastIndex
     outage.repairs.keep(offer)
-    guard offer.grade == .whole else { return .lost }
+    guard offer.losesNothing else { return .lost }
     if let compared, voters.count > 1,
       comparison?.keepsConfirmedEntries(compared.position, upTo: last) == false
     {

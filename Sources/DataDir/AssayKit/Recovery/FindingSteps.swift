@@ -9,6 +9,26 @@ internal import Findings
 struct FindingSteps {
   let report: TargetReport
 
+  /// Returns the report with errors for its warnings, if `repair` would ask for `--accept-loss`.
+  ///
+  /// - Throws: `FileError` if a file cannot be read a second time.
+  func agreeingWithRepair(_ setting: Recovery.Setting) throws -> TargetReport {
+    let isOfFiles = { (finding: Finding) in
+      finding.isSignOfLoss && [.wal, .bolt, .cross].contains(finding.problem.layer)
+    }
+    guard report.kind == .dataDir, report.origin == nil, !report.isRunning, report.needsNoRepair,
+      report.findings.contains(where: isOfFiles),
+      try setting.plan?(
+        report,
+        [],
+        RepairGoal { ($0.offersConsistent, $0.flags) = (false, setting.goal.flags) }
+      ).losesData == true
+    else { return report }
+    var result = report
+    result.revise { if isOfFiles($0) { $0.severity = .error } }
+    return result
+  }
+
   /// Returns the report with the steps of those findings that need neither a repair nor other members.
   func own(_ comparison: MembersReport?, _ all: [TargetReport], _ setting: Recovery.Setting)
     -> TargetReport
@@ -36,6 +56,10 @@ struct FindingSteps {
     guard let offer = outage.repairs.offer(in: plan, for: report) else {
       result.impact = result.impact ?? ImpactSummary(report: result).withoutRepair
       return result
+    }
+    // `repair` asks for `--accept-loss`, so `verify` does not end with 0.
+    if !offer.prospect.losses.isEmpty, report.verdict != .errors {
+      result.revise { if $0.asksForRecovery { $0.severity = .error } }
     }
     var prospect = offer.prospect
     if let plan = offer.plan {

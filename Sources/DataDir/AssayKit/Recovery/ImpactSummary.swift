@@ -29,18 +29,14 @@ struct ImpactSummary {
     let isCertain = repair.losses.contains(where: \.isCertain)
     found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
     (found.keyCount, found.areObjects, found.example) = repair.keys
-    found.mayConcernMore = repair.losses.contains {
-      $0.isOfKeys && $0.mayConcernMore || $0.isOfEntries && $0.keys.isEmpty
-    }
-    if repair.losses.contains(where: \.isOfAnyKey) { found.outlook = .mayLoseAnyKey }
     return found
   }
 
   /// What has happened; nil if nothing needs to be done.
   private var harm: Impact.Harm? {
     let groups = report.groups
-    guard
-      let worst = groups.first(where: { $0.first.severity == .error || !$0.steps.isEmpty })?.first
+    let harmful = groups.filter { $0.first.severity == .error || !$0.steps.isEmpty }.map(\.first)
+    guard let worst = harmful.ordered(by: { $0.harmRank < $1.harmRank }).first
     else { return report.isDiskFull ? .other(.diskFull) : nil }
     if report.hasOtherHistory { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
@@ -93,12 +89,21 @@ extension RepairPlan {
   func concernedKeys(progress: any ProgressSink) throws -> (
     count: Int, areObjects: Bool, example: String?
   ) {
-    let certain = Set(losses.filter { $0.isCertain && $0.isOfKeys }.flatMap(\.keys))
-    let lost = certain.isEmpty ? affectedKeys : affectedKeys.filter(certain.contains)
+    let certain = losses.filter(\.isCertain).unservedKeys
+    let lost = affectedKeys.filter((certain.isEmpty ? losses.unservedKeys : certain).contains)
     let all = losesData ? lost : try ChangedKeys(self).mended()
     let objects = all.filter { ObjectKey.title(of: $0) != nil }
     let keys = objects.isEmpty ? all : objects
     let first = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }
     return (keys.count, !objects.isEmpty, first.map { ObjectKey.title(of: $0) ?? printable($0) })
+  }
+}
+
+extension Finding {
+  /// The lower, the more it endangers: damage to the database, then to the WAL, then the rest.
+  fileprivate var harmRank: Int {
+    guard severity == .error else { return 3 }
+    if problem.layer == .bolt, !has(.rowsBeyondLog), problem != .orphanRows { return 0 }
+    return problem.layer == .snap && !concernsDatabase ? 2 : 1
   }
 }

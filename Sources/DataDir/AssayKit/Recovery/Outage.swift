@@ -38,13 +38,13 @@ struct Outage {
   /// The comparison needs a WAL to tell them. Without any, the rows of the directories do.
   var sides: [Side] {
     guard let comparison, comparison.clusterID == nil, !comparison.isUndecided,
-      let tree = setting.histories
+      let pairs = setting.histories
     else {
       return (comparison?.histories ?? []).map(Side.init)
     }
     var groups: [[String]] = []
     for site in comparison.newestFirst(sites.filter { $0.root != nil }) {
-      if let position = groups.firstIndex(where: { !tree.conflict($0[0], site.path) }) {
+      if let position = groups.firstIndex(where: { !pairs.conflict($0[0], site.path) }) {
         groups[position].append(site.path)
       } else {
         groups.append([site.path])
@@ -53,7 +53,8 @@ struct Outage {
     let backups = sites.filter { $0.root == nil }.map(\.path)
     return groups.count < 2
       ? []
-      : groups.map { group in Side(paths: group + backups.filter { !tree.conflict(group[0], $0) }) }
+      : groups.map { group in Side(paths: group + backups.filter { !pairs.conflict(group[0], $0) })
+      }
   }
 
   /// Returns what the comparison says of a path; nil without one.

@@ -12,7 +12,7 @@ struct PlanNotes {
   private let survey: ClusterSurvey
   private let plan: RecoveryPlan
   private var outage: Outage { survey.outage }
-  private var isLossy: Bool { plan.options.first.map { $0.grade ?? .whole != .whole } ?? false }
+  private var isLossy: Bool { plan.options.first?.losses.isEmpty == false }
   private var startsMembers: Bool { plan.way == .keep || plan.way == .mend }
 
   init(_ survey: ClusterSurvey, _ plan: RecoveryPlan) {

@@ -5,6 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// Writes the plan of the kind that the table of situations has chosen.
@@ -32,11 +33,11 @@ struct PlanWriter {
     switch survey.situation.way {
     case .prepare: return survey.preparation ?? RecoveryPlan(.prepare, "")
     case .choose: plan = try SplitCluster(outage).plan()
-    case .keep: plan = keep()
+    case .keep: plan = try keep()
     case .mend: plan = try mend()
     case .ask: plan = ask()
     case .rebuild: plan = try Rebuild(survey, givingUp: givenUp).plan()
-    case .restore: plan = Restore(survey, givingUp: givenUp).plan()
+    case .restore: plan = try Restore(survey, givingUp: givenUp).plan()
     }
     for position in plan.options.indices {
       plan.options[position].steps = plan.options[position].steps.map(withHost)
@@ -81,7 +82,7 @@ struct PlanWriter {
   // MARK: A quorum goes on
 
   /// Members that need no work are only started; one member alone gets no plan for that.
-  private func keep() -> RecoveryPlan {
+  private func keep() throws -> RecoveryPlan {
     let going = survey.seats.filter(\.goesOn)
     guard outage.comparison != nil, !going.isEmpty else {
       guard let comparison = outage.comparison else { return RecoveryPlan(.keep, "") }
@@ -100,7 +101,7 @@ struct PlanWriter {
     if !start.isEmpty { start[0].losses = reach.losses }
     let option = RecoveryOption(
       "start \(going.titles)",
-      reach.losses.isEmpty ? .whole : .unproven,
+      reach.losses.isEmpty ? try plan(ofNewestIn: going)?.plan.proof.map { Grade($0) } : .unproven,
       steps: start
     )
     return RecoveryPlan(.keep, summary, options: start.isEmpty ? [] : [option])
@@ -141,7 +142,7 @@ struct PlanWriter {
   private func mend() throws -> RecoveryPlan {
     var going = survey.seats.filter(\.goesOn)
     let lost = survey.seats.filter(\.isLost)
-    let doubts = try checkNewest(of: &going, discarding: lost)
+    let (doubts, proof) = try checkNewest(of: &going, discarding: lost)
     let repaired = going.filter { $0.repair != nil }
     for offer in repaired.compactMap(\.repair) { outage.repairs.take(offer) }
     // Files of another history or cluster could vote, and `member replace` does not take them.
@@ -162,7 +163,8 @@ struct PlanWriter {
     )
     if !all.isEmpty {
       let known = all[0].losses
-      all[0].losses += (givenUp + reach.losses).filter { !known.contains($0) }
+      let leftOut = givenUp.isEmpty ? repaired.compactMap(\.repair).first?.otherHistories ?? [] : []
+      all[0].losses += (givenUp + leftOut + reach.losses).filter { !known.contains($0) }
     }
     let parts = [
       ("repair", repaired), ("start", going.filter { !$0.isRunning || $0.repair != nil }),
@@ -176,11 +178,12 @@ struct PlanWriter {
       !isWhole
       ? "see what that loses" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
     let isAlone = survey.seats.count == 1 && outage.comparison == nil
+    let grade = isWhole ? repaired.compactMap(\.repair?.grade).first ?? proof : .unproven
     return RecoveryPlan(
       .mend,
       isAlone ? "" : parts.isEmpty ? "The members run." : "\(title.capitalized): \(end).",
       options: parts.isEmpty
-        ? [] : [RecoveryOption(title, isWhole ? .whole : .unproven, steps: all)]
+        ? [] : [RecoveryOption(title, grade, steps: all)]
     )
   }
 
@@ -196,40 +199,54 @@ struct PlanWriter {
 
   /// Asks the proof whether the newest member that goes on has all that the discarded files show.
   ///
-  /// If a repair gives it the rest, that becomes a step. A running cluster is ahead of any files, so
-  /// there `member replace` asks the proof.
+  /// If a repair gives it the rest, that becomes a step.
   ///
-  /// - Returns: What the proof doubts.
-  private func checkNewest(of going: inout [Seat], discarding lost: [Seat]) throws -> [DataLoss] {
+  /// - Returns: What the proof doubts, and its grade; nil if it cannot be asked.
+  private func checkNewest(of going: inout [Seat], discarding lost: [Seat]) throws -> (
+    doubts: [DataLoss], grade: Grade?
+  ) {
+    guard survey.situation.quorum == .kept, !lost.isEmpty,
+      let (position, others, plan) = try plan(ofNewestIn: going)
+    else { return ([], nil) }
+    switch plan.verdict {
+    case .sound: return ([], plan.proof.map { Grade($0) })
+    case .refused(let refusal):
+      return ([DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))], .unproven)
+    case .repair:
+      guard !plan.losesData, let offer = try outage.repairs.offer(plan.report, with: others) else {
+        return (plan.losses, .unproven)
+      }
+      going[position].condition = .repairable(offer)
+      return ([], offer.grade)
+    }
+  }
+
+  /// Returns what the planner says of the newest voter that goes on, beside all other files.
+  ///
+  /// - Returns: nil if that is repaired anyway, or lies on another host. Also if a member runs: it is
+  ///   ahead of any files, so there `member replace` asks the proof.
+  private func plan(ofNewestIn going: [Seat]) throws -> (
+    position: Int, others: [TargetReport], plan: RepairPlan
+  )? {
     func lastIndex(_ position: Int) -> UInt64 {
       going[position].repair?.prospect.lastIndex ?? going[position].site?.parts.wal?.lastValidIndex
         ?? 0
     }
-    let discarded = lost.compactMap(\.site).filter { site in
-      survey.sites.contains { $0.path == site.path }
-    }
-    guard discarded.contains(where: \.report.givesRows), survey.situation.quorum == .kept,
-      !going.contains(where: \.isRunning),
+    guard !going.contains(where: \.isRunning),
       let newest = going.indices.filter({ going[$0].isVoter }).max(by: {
         lastIndex($0) < lastIndex($1)
       }),
       going[newest].repair == nil, let site = going[newest].site, site.report.origin == nil
-    else { return [] }
-    let others = survey.sites.filter { $0.path != site.path && $0.report.givesRows }.map(\.report)
-    guard
-      let plan = try outage.repairs.plan(site.report, with: others, { $0.offersConsistent = false })
-    else { return [] }
-    switch plan.verdict {
-    case .sound: return []
-    case .refused(let refusal):
-      return [DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))]
-    case .repair:
-      guard !plan.losesData, let offer = try outage.repairs.offer(site.report, with: others) else {
-        return plan.losses
-      }
-      going[newest].condition = .repairable(offer)
-      return []
+    else { return nil }
+    // The comparison tells of a backup of another history.
+    let others = survey.sites.filter { other in
+      other.path != site.path && other.report.givesRows
+        && (other.root != nil || outage.setting.histories?.conflict(site.path, other.path) != true)
+    }.map(\.report)
+    let plan = try outage.repairs.plan(site.report, with: others) {
+      ($0.offersConsistent, $0.provesSoundFiles) = (false, true)
     }
+    return plan.map { (newest, others, $0) }
   }
 
   // MARK: It depends on the others

@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
 internal import Histories
+internal import RepairProof
 internal import Replay
 internal import SchemaFormat
 
@@ -29,30 +30,32 @@ struct Rebuild {
   func plan() throws -> RecoveryPlan {
     let restore = Restore(survey, givingUp: givenUp)
     var best: (site: MemberSite, offer: RepairOffer)?
-    for site in candidates where best?.offer.grade != .whole {
+    for site in candidates where best?.offer.losesNothing != true {
       guard let offer = try offer(for: site), best.map({ offer.isBetter(than: $0.offer) }) ?? true
       else { continue }
       best = (site, offer)
     }
     // Only a repair that begins with a damaged database keeps the rows that no entry shows.
-    if best?.offer.grade != .whole,
+    if best?.offer.losesNothing != true,
       let later = survey.comparison?.laterMembers.filter(\.hasRows).max(by: { $0.index < $1.index }
       ),
       case let site = outage.sites[later.position], site.root != nil, site.path != best?.site.path,
-      let offer = try offer(for: site)
+      let offer = try offer(for: site), best?.offer.isBetter(than: offer) != true
     {
       best = (site, offer)
     }
-    guard let (site, offer) = best else { return restore.plan() }
+    guard let (site, offer) = best else { return try restore.plan() }
     outage.repairs.take(offer)
     var options = try results(of: site, offer).map {
       option(site, $0.offer, $0.title, raisesRevision: $0.isRaised)
     }
     let isUnproven = survey.comparison?.laterBackup?.isProven == false
-    if isUnproven || !options.contains(where: \.suitsKubernetes) {
+    if isUnproven || !offer.leftOut.isEmpty && givenUp.isEmpty
+      || !options.contains(where: \.suitsKubernetes)
+    {
       // A member that has started on an empty directory has nothing to keep.
-      let isEmpty = site.report.verdict != .errors && site.parts.backend?.revision ?? 1 <= 1
-      options.insert(contentsOf: restore.options, at: isEmpty ? 0 : options.count)
+      let isEmpty = offer.plan?.proof?.lastRevision ?? site.parts.backend?.revision ?? 1 <= 1
+      options.insert(contentsOf: try restore.options(), at: isEmpty ? 0 : options.count)
     }
     let others = joining(site, offer)
     let name = shown(site.path)
@@ -64,7 +67,7 @@ struct Rebuild {
       others.isEmpty
       ? isAlone ? "Let \(name) go on alone" : "Repair \(name), then start it"
       : "Let \(name) go on alone, then add \(others.titles) anew"
-    let end = offer.grade == .whole && givenUp.isEmpty ? "nothing is lost" : "that loses least"
+    let end = options.first?.losses.isEmpty == true ? "nothing is lost" : "that loses least"
     // The report on a damaged single member has said why it needs a repair.
     guard !others.isEmpty || !site.needsRepair || isAlone
     else {
@@ -98,7 +101,10 @@ struct Rebuild {
     var goal = offer?.plan?.goal ?? RepairGoal(aim(of: site))
     goal.deploymentOptions = []
     goal.hostOptions = outage.setting.hostOptions
-    let others = sources(beside: site).map(\.source)
+    let others = sources(beside: site).filter { other in
+      offer.map { !$0.leftOut.contains(other.path) }
+        ?? (outage.setting.histories?.conflict(site.path, other.path) != true)
+    }.map(\.source)
     let owner =
       goal.goesOnAlone && goal.peerURLs.isEmpty && site.parts.wal?.metadata == nil && offer == nil
     let command = goal.command(for: [site.directory] + others, in: site.parts.layout)
@@ -121,7 +127,7 @@ struct Rebuild {
     return (hasWAL ? own : survey.directories).ordered { rank($0) > rank($1) }
   }
 
-  /// All other paths; those of another history too, so that the proof names what they have.
+  /// All other paths; the planner tells which have another history.
   private func sources(beside site: MemberSite) -> [MemberSite] {
     outage.sites.filter { $0.path != site.path }
   }
@@ -169,14 +175,18 @@ struct Rebuild {
     let others = try sources(beside: site).compactMap { other in
       other.report.givesRows ? other.report : try outage.repairs.readable(other.report)
     }
-    var offer = try outage.repairs.offer(report, with: others) { goal in
-      aim(&goal)
-      goal.keptHistory = part
+    func planned(keeping part: HistoryPart?) throws -> RepairOffer? {
+      try outage.repairs.offer(report, with: others) { goal in
+        aim(&goal)
+        goal.keptHistory = part
+      }
     }
+    var offer = try planned(keeping: part)
+    if offer == nil, part == nil, report.hasOtherHistory { offer = try planned(keeping: .database) }
     // No proof has seen what only a digest shows.
     let unseen = outage.compared(site)?.member.source?.losses ?? []
     if others.count < sources(beside: site).count, !unseen.isEmpty,
-      offer?.grade != .whole || unseen.contains(where: \.isCertain)
+      offer?.losesNothing != true || unseen.contains(where: \.isCertain)
     {
       offer?.step.losses += unseen
       offer?.grade = .unproven
@@ -208,20 +218,24 @@ struct Rebuild {
   private func results(of site: MemberSite, _ offer: RepairOffer) throws -> [(
     offer: RepairOffer, title: String, isRaised: Bool
   )] {
-    guard offer.grade != .whole else { return [(offer, "", false)] }
-    var found = [
-      (offer: offer, title: "keep the most data", isRaised: offer.isOneRaisedState)
-    ]
+    guard !offer.losesNothing || !offer.leftOut.isEmpty else { return [(offer, "", false)] }
+    var offers = [offer]
     if let kept = offer.plan?.keptHistory?.part {
-      found[0].title = "keep the history of the \(kept.noun)"
-      if let other = try self.offer(for: site, keeping: kept == .wal ? .database : .wal) {
-        found.append(
-          (
-            other, "keep the history of the \((kept == .wal ? HistoryPart.database : .wal).noun)",
-            other.isOneRaisedState
-          )
-        )
+      offers += try [self.offer(for: site, keeping: kept == .wal ? .database : .wal)].compactMap {
+        $0
       }
+    } else if !offer.leftOut.isEmpty, site.needsRepair,
+      let ofLog = try self.offer(for: site, keeping: .wal),
+      ofLog.leftOut.count < offer.leftOut.count
+    {
+      offers.append(ofLog)
+    }
+    var found = offers.ordered { $0.isBetter(than: $1) }.map { offer in
+      let kept = offer.plan?.keptHistory.map { "keep the history of the \($0.part.noun)" }
+      return (
+        offer: offer, title: kept ?? (offer.losesNothing ? "" : "keep the most data"),
+        isRaised: offer.isOneRaisedState
+      )
     }
     if let consistent = offer.consistent, let revision = offer.plan?.consistent?.revision {
       let how = consistent.grade == .unproven ? "likely had" : "had"
@@ -262,14 +276,8 @@ struct Rebuild {
         ? !repair.losses.contains(loss)
         : !repair.losses.contains { Set(loss.keys).isSubset(of: $0.keys) }
     }
-    // The proof ignores sources of a forked history, so list them as a possible loss here.
-    let forked = others.compactMap(\.site?.path).filter {
-      outage.setting.histories?.conflict(site.path, $0) == true
-    }
-    if givenUp.isEmpty, offer.grade != .whole {
-      repair.losses += forked.map { DataLoss(.mayBeLost, .otherHistory($0)) }
-    }
-    if outage.reports.allSatisfy({ $0.kind == .dataDir }), offer.grade != .whole {
+    if givenUp.isEmpty { repair.losses += offer.otherHistories }
+    if outage.reports.allSatisfy({ $0.kind == .dataDir }), !offer.losesNothing {
       repair.hints.append(.nameBackups)
     }
     if first.isEmpty { repair.hints.insert(.thenStart, at: 0) }
@@ -287,7 +295,7 @@ struct Rebuild {
       ? offer.step.command.allWords.contains("--alone")
         ? "let \(shown(site.path)) go on alone" : "repair \(shown(site.path))"
       : "let \(shown(site.path)) go on alone, then add \(others.titles) anew"
-    let grade = offer.grade == .whole && !givenUp.isEmpty ? .unproven : offer.grade
+    let grade = offer.losesNothing && !repair.losses.isEmpty ? .unproven : offer.grade
     return RecoveryOption(
       result.isEmpty ? action : "\(result): \(action)",
       grade,

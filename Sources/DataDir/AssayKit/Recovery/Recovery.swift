@@ -40,8 +40,8 @@ package struct Recovery {
     var gaps = PathGaps()
     /// Maps the database of each data directory in a subfolder to that directory; its WAL is not read.
     var copies: [String: String] = [:]
-    /// Which path lies on which branch; nil with fewer than two.
-    var histories: HistoryTree?
+    /// How every two paths are related; nil with fewer than two.
+    var histories: SourcePairs?
     /// Returns the steps that make plain files of a path; nil if it has plain files.
     var unpacking: (String) -> [RecoveryStep]? = { _ in nil }
     /// Returns the earlier `member.*` directories in a data directory.
@@ -75,6 +75,7 @@ package struct Recovery {
   package init(of reports: [TargetReport], comparison: MembersReport? = nil, _ setting: Setting)
     throws
   {
+    let reports = try reports.map { try FindingSteps(report: $0).agreeingWithRepair(setting) }
     let outage = Outage(
       reports.map { FindingSteps(report: $0).own(comparison, reports, setting) },
       comparison,

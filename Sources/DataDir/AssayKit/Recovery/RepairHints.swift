@@ -25,7 +25,7 @@ struct RepairHints {
       for case .rebuild in steps { return true }
     }
     return plan.losses.contains {
-      [.bucket(.members), .mixedTimes].contains($0.subject) || $0.isOfEntries
+      [.bucket(.members), .anything].contains($0.subject) || $0.isOfEntries
     }
   }
 
@@ -36,7 +36,8 @@ struct RepairHints {
       let isRestore = plan.keptHistory?.lacksRestoredData == true
       return [isRestore ? .chooseRestoredData(kept: kept) : .chooseHistory(kept: kept)]
     }
-    if plan.losesData, report.parts?.backend?.rowCount ?? 0 == 0,
+    if plan.losesData,
+      report.parts?.backend?.rowCount ?? 0 == 0 || report.parts?.wal?.isRestored == true,
       plan.sources.contains(where: \.isUntold),
       plan.goal.goesOnAlone || MemberSite(report)?.needsOthers == false
     {

@@ -15,8 +15,16 @@ struct RepairOffer {
   let plan: RepairPlan?
   /// The command that carries it out.
   var step: RecoveryStep
-  /// What the proof says of its result.
-  var grade: RecoveryOption.Grade
+  /// What the proof says of its result; nil if the plan of another host loses nothing.
+  var grade: Grade?
+  /// The paths that it leaves out, because they have another history.
+  var leftOut: [String] = []
+
+  /// Whether its plan has found nothing that the result lacks.
+  var losesNothing: Bool { step.losses.isEmpty }
+
+  /// What the paths may have that it leaves out.
+  var otherHistories: [DataLoss] { leftOut.map { DataLoss(.mayBeLost, .otherHistory($0)) } }
 
   /// The same repair with `--consistent`; nil if the files prove no such state.
   var consistent: RepairOffer? {
@@ -28,16 +36,21 @@ struct RepairOffer {
       isInPlace: step.purpose.changesMember
     )
     step.losses = found.losses
-    let grade: RecoveryOption.Grade =
-      found.grade == .unproven ? .unproven : .earlier(revision: found.revision)
-    return RepairOffer(path: path, prospect: prospect, plan: plan, step: step, grade: grade)
+    return RepairOffer(
+      path: path,
+      prospect: prospect,
+      plan: plan,
+      step: step,
+      grade: found.grade,
+      leftOut: leftOut
+    )
   }
 
-  /// Returns whether it is proven to lose less than another, or seems to.
-  func isBetter(than other: RepairOffer) -> Bool {
-    let (own, others) = (DataLoss.sizes(of: step.losses), DataLoss.sizes(of: other.step.losses))
-    return (grade == .whole ? 0 : 1, own.certain, own.possible)
-      < (other.grade == .whole ? 0 : 1, others.certain, others.possible)
+  /// Returns whether it leaves out or lists less than another, or as much with a better grade.
+  func isBetter(than other: RepairOffer) -> Bool { weights < other.weights }
+
+  private var weights: (Int, Int, Int) {
+    (leftOut.count, step.losses.unservedKeys.count, grade?.kind.rank ?? 0)
   }
 }
 
@@ -77,6 +90,33 @@ final class RepairOffers {
     return try setting.plan?(report, others + segments, goal)
   }
 
+  /// Plans again with the choice that a conflict asks for: the WAL, and no path of another history.
+  private func planWithoutConflict(
+    _ report: TargetReport,
+    with others: [TargetReport],
+    _ change: (inout RepairGoal) -> Void
+  )
+    throws -> (plan: RepairPlan?, leftOut: [String])
+  {
+    var (leftOut, keepsLog) = ([String](), false)
+    while true {
+      let found = try plan(report, with: others.filter { !leftOut.contains($0.path) }) { goal in
+        change(&goal)
+        if keepsLog { goal.keptHistory = .wal }
+      }
+      guard let found, case .refused(let refusal) = found.verdict else { return (found, leftOut) }
+      if case .databaseConflicts = refusal, !keepsLog {
+        keepsLog = true
+      } else if case let more = found.conflictingPaths.filter({ !leftOut.contains($0) }),
+        !more.isEmpty
+      {
+        leftOut += more
+      } else {
+        return (found, leftOut)
+      }
+    }
+  }
+
   /// Returns a report whose files can be read from here; nil for a digest.
   func readable(_ report: TargetReport) throws -> TargetReport? {
     guard let origin = report.origin else { return report }
@@ -95,7 +135,8 @@ final class RepairOffers {
     _ change: (inout RepairGoal) -> Void = { _ in }
   ) throws -> RepairOffer? {
     guard setting.plan != nil, let layout = report.parts?.layout else { return nil }
-    let plan = report.origin == nil ? try plan(report, with: others, change) : nil
+    let (plan, leftOut) =
+      report.origin == nil ? try planWithoutConflict(report, with: others, change) : (nil, [])
     if case .refused(.ownerUnknown)? = plan?.verdict { ownerless.insert(report.path) }
     guard var prospect = plan?.prospect ?? report.prospect else { return nil }
     if report.origin != nil, let digest = report.digests.first(where: \.isError) {
@@ -114,9 +155,9 @@ final class RepairOffers {
     // `Supervision` and `OtherHosts` fit a step to the deployment and to its host.
     goal.deploymentOptions = []
     goal.hostOptions = []
-    goal.keptHistory = plan?.keptHistory?.part
+
     // The WAL of a member that is dropped proves what it lacks, also if it gives no row.
-    let sources = goal.goesOnAlone ? others.map(\.path) : []
+    let sources = goal.goesOnAlone ? others.map(\.path).filter { !leftOut.contains($0) } : []
     let needed = sources + (plan?.neededPaths ?? []).filter { !sources.contains($0) }
     let isLossy = plan?.losesData ?? !prospect.losses.isEmpty
     let command = goal.command(
@@ -135,13 +176,14 @@ final class RepairOffers {
         + (report.isDiskFull && isInPlace ? [.needsRoom] : []),
       loses: prospect.losses
     )
-    let grade = plan?.proof.map(RecoveryOption.Grade.init) ?? (isLossy ? .unproven : .whole)
+    let grade = plan?.proof.map { Grade($0) } ?? (isLossy ? .unproven : nil)
     return RepairOffer(
       path: report.path,
       prospect: prospect,
       plan: plan,
       step: step.on(root),
-      grade: grade
+      grade: grade,
+      leftOut: leftOut
     )
   }
 
@@ -172,16 +214,6 @@ final class RepairOffers {
       return "repaired.etcd"
     }
     return "repaired-\(position + 1).etcd"
-  }
-}
-
-extension RecoveryOption.Grade {
-  fileprivate init(_ proof: Proof) {
-    switch proof.grade {
-    case .whole: self = .whole
-    case .earlier: self = .earlier(revision: proof.lastRevision)
-    case .unproven: self = .unproven
-    }
   }
 }
 

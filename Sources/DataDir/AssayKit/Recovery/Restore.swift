@@ -27,7 +27,7 @@ struct Restore {
       $0.report.verdict != .errors && $0.parts.backend != nil && !live.contains($0.path)
         && $0.report.origin?.isConnected != false
     }
-    let ends = outage.setting.histories?.ends(among: sound.map(\.path)).map(\.path)
+    let ends = outage.setting.histories?.ends(among: sound.map(\.path))
     return ends.map { $0.compactMap { path in sound.first { $0.path == path } } } ?? sound
   }
 
@@ -37,8 +37,8 @@ struct Restore {
   }
 
   /// Returns the plan, or why there is none.
-  func plan() -> RecoveryPlan {
-    let options = options
+  func plan() throws -> RecoveryPlan {
+    let options = try options()
     guard let preview else {
       let hasMembers =
         outage.sites.count > 1 || !outage.setting.gaps.empty.isEmpty && !outage.sites.isEmpty
@@ -56,9 +56,19 @@ struct Restore {
   }
 
   /// The ways to restore; none if no file shows the members.
-  var options: [RecoveryOption] {
+  func options() throws -> [RecoveryOption] {
     guard !survey.voters.isEmpty else { return [] }
-    return sources.flatMap { site in [continued(site), option(site)].compactMap { $0 } }
+    return try sources.flatMap { site in
+      var whole = option(site)
+      // A directory has entries beyond its database, so only the restore finds its revision.
+      if site.kind != .dataDir, path(of: site) == site.source, site.report.origin == nil,
+        let proof = try outage.repairs.plan(site.report, with: [], { $0.provesSoundFiles = true })?
+          .proof
+      {
+        whole.grade = Grade(proof, mayHaveGoneOn: true)
+      }
+      return [continued(site), whole].compactMap { $0 }
+    }
   }
 
   /// No proof has compared the source with the files that a restore replaces.
@@ -88,10 +98,9 @@ struct Restore {
         + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
         + v2Keys
     )
-    // A directory has entries beyond its database, so only the restore finds its revision.
     return RecoveryOption(
       "restore \(shown(path(of: site))) as \(survey.voters.titles)",
-      isFile ? .earlier(revision: revision) : .unproven,
+      .unproven,
       raisesRevision: true,
       steps: steps
     )
@@ -148,7 +157,7 @@ struct Restore {
     let isClean = outage.reports.allSatisfy {
       $0.verdict != .errors && $0.parts?.layout.isSealable == true
     }
-    let hasFork = outage.setting.histories?.histories.contains { !$0.branches.isEmpty } == true
+    let hasFork = outage.setting.histories?.hasFork == true
     return isClean && hasFork && outage.comparison?.findings.isEmpty == true ? preview : nil
   }
 }

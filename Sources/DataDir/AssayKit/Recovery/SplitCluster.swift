@@ -78,13 +78,13 @@ struct SplitCluster {
   }
 
   /// Returns where the cluster has split, and who went on with whom; nil for copies of one history.
-  static func verdict(_ comparison: MembersReport, _ tree: HistoryTree?) -> String? {
+  static func verdict(_ comparison: MembersReport, _ pairs: SourcePairs?) -> String? {
     guard comparison.isUndecided, !comparison.isOneHistory else { return nil }
     let sides = comparison.histories.map { history in
       let keys = history.ownKeys.map { " (\(countedGrouped($0.count, "key")) only there)" } ?? ""
       return listed(history.paths.map(shown)) + keys
     }
-    let fork = tree?.histories.lazy.compactMap(\.forkRevision).first
+    let fork = pairs?.forkRevision
     let start =
       fork.map { "the cluster has split after revision \($0)" }
       ?? "the files have \(sides.count) different histories"

@@ -76,6 +76,10 @@ package struct RootMarks: Equatable, Sendable {
   package var term: UInt64 = 0
   /// The page that has them, if it is free; otherwise 0.
   package var page: UInt64 = 0
+  /// Checksum of its entry for bucket `key`.
+  var rowsChecksum: UInt32?
+  /// Whether it leads to the same rows as the root in use.
+  package internal(set) var hasPresentRows = false
 
   /// Creates the marks.
   package init(index: UInt64, compactRevision: Int64) {

@@ -91,6 +91,7 @@ extension TargetReport {
     let urgent = groups.filter { !isRefused || $0.first.severity == .error }
     if let steps = urgent.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
       if form.planLines.isEmpty, steps.allSatisfy(form.laterSteps.contains) { return verdict }
+      if form.hasConflict { return "\(verdict); choose the history to keep above" }
       let verdict = verdict + (form.hasChoice ? "; choose an option above, or take the first" : "")
       // A step that only waits comes with the request to stop etcd, which is no command.
       guard case .waitUntilStopped(_, isStopped: false) = steps[0].purpose else {

@@ -9,10 +9,10 @@ internal import Histories
 internal import SchemaFormat
 
 extension Comparison {
-  /// Reads the logs of the cluster, if there are several.
+  /// Reads the logs of the cluster.
   mutating func readLogs() throws(FileError) {
-    for position in grouping.positions where grouping.positions.count > 1 {
-      if members[position].log != nil { logs[position] = try members[position].reader.log() }
+    for position in grouping.positions where members[position].log != nil {
+      logs[position] = try members[position].reader.log()
     }
   }
 
@@ -76,11 +76,14 @@ extension Comparison {
     else { return nil }
     let pair = both.ordered { $0.lastEntry.index < $1.lastEntry.index }.map(\.reader)
     let backups = members.filter { $0.log == nil && $0.hasSoundDatabase }.map(\.reader)
-    let relation = try RelatedSources(pair[0], [pair[1]] + backups).relatives[0].relation
-    guard relation.kind == .forked, case .otherRow(let revision) = relation.evidence else {
-      return nil
+    for source in [pair[1]] + backups {
+      let relation = try SourceRelation(pair[0], source)
+      guard relation.isFork, case .otherRow(let revision) = relation.evidence else { continue }
+      guard source !== pair[1] else { return revision }
+      let other = try SourceRelation(pair[1], source)
+      if other.kind == .same, other.sharedRevision ?? 0 >= revision { return revision }
     }
-    return revision
+    return nil
   }
 
   private mutating func summarize(_ positions: [Int], wayCount: Int) {

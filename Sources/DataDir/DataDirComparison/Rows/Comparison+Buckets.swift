@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import Environment
 internal import Findings
 internal import Histories
@@ -7,8 +8,8 @@ internal import SchemaFormat
 
 extension MemberComparer {
   /// Compares leases, users, roles, members, alarms and versions of the cluster's databases.
-  func compareBuckets(_ state: inout Comparison) throws(FileError) {
-    let positions = state.grouping.positions.filter { position in
+  func compareBuckets(_ state: inout Comparison) throws {
+    let positions = try (state.grouping.positions + state.backupsInsideLog()).filter { position in
       state.faults[position] == nil && state.members[position].hasSoundDatabase
         && state.members[position].appliedIndex > 0
     }
@@ -40,11 +41,25 @@ extension MemberComparer {
 }
 
 extension Comparison {
+  /// Returns the backups that have a row of a member's WAL, and whose last entry that WAL has.
+  fileprivate func backupsInsideLog() throws -> [Int] {
+    try members.indices.filter { position in
+      guard members[position].parts.layout.isSealable else { return false }
+      return try grouping.positions.contains { member in
+        let relation = try SourceRelation(members[member].reader, members[position].reader)
+        return relation.sharesLog && relation.evidence == .loggedRows
+          && evidence(between: member, position) != nil
+      }
+    }
+  }
+
   /// Differences between two databases that no entry explains; nil if no log has every entry
   /// between their consistent indexes.
   fileprivate func bucketDifferences(_ one: Int, _ other: Int) -> [BucketComparison.Difference]? {
     guard let left = members[one].database, let right = members[other].database else { return [] }
-    let start = min(members[one].appliedIndex, members[other].appliedIndex)
+    // A backup is made while its member goes on, and may lack the effect of its last entry.
+    let start =
+      [one, other].map { members[$0].appliedIndex - (members[$0].log == nil ? 1 : 0) }.min() ?? 0
     guard let evidence = evidence(between: one, other), let log = members[evidence].log,
       let entries = logs[evidence]
     else {
@@ -60,7 +75,9 @@ extension Comparison {
     var reported: Set<String> = []
     let odd = found.keys.ordered { left, right in
       let counts = (found[left]?.count ?? 0, found[right]?.count ?? 0)
-      return counts.0 == counts.1 ? left > right : counts.0 > counts.1
+      // A backup has a checksum.
+      let isMember = (members[left].log == nil ? 0 : 1, members[right].log == nil ? 0 : 1)
+      return (counts.0, isMember.0, left) > (counts.1, isMember.1, right)
     }
     for position in odd {
       for (other, difference) in found[position] ?? [] {
@@ -72,6 +89,13 @@ extension Comparison {
           observed: difference.values[0] ?? "nothing",
           expected: "\(difference.values[1] ?? "nothing"), as in \(members[other].path)"
         )
+        // After the same entry, a member and its backup differ in who may do what only by damage.
+        guard members[position].log == nil || members[other].log == nil,
+          members[position].appliedIndex == members[other].appliedIndex,
+          [.auth, .authUsers, .authRoles].contains(difference.bucket)
+        else { continue }
+        report.findings[report.findings.count - 1].severity = .error
+        faults[position] = "its \(difference.name) differs from that of \(members[other].path)"
       }
     }
   }

@@ -10,15 +10,14 @@ private struct JudgedBackup {
   /// Index of the backup among the compared paths.
   let position: Int
   /// How the backup is related to each data directory.
-  let relatives: [RelatedSource]
+  let relations: [SourceRelation]
 
   /// Whether a data directory is proven to have the same history as the backup.
-  var fits: Bool { relatives.contains { $0.use == .everything && !$0.isAssumed } }
+  var fits: Bool { relations.contains(where: \.sharesLog) }
 
   /// The last revision that a directory without a conflict shares with it; 0 for none.
   var sharedRevision: Int64 {
-    relatives.filter { !$0.relation.isConflict && !$0.isFromBeforeRepair }
-      .compactMap(\.relation.sharedRevision).max() ?? 0
+    relations.filter { !$0.isConflict }.compactMap(\.sharedRevision).max() ?? 0
   }
 
   /// Whether the two backups diverge, and the data directories match this one rather than `other`.
@@ -44,16 +43,14 @@ extension Comparison {
     else { return }
     let backups = try members.enumerated().compactMap { position, backup -> JudgedBackup? in
       guard backup.parts.layout.isSealable, backup.hasSoundDatabase else { return nil }
-      let relatedSources = try directories.map { try RelatedSources($0.reader, [backup.reader]) }
-      return JudgedBackup(position: position, relatives: relatedSources.flatMap(\.relatives))
+      let relations = try directories.map { try SourceRelation($0.reader, backup.reader) }
+      return JudgedBackup(position: position, relations: relations)
     }
     // A member whose files end before a fork fits both sides, so the other members decide.
     for backup in backups where backup.fits {
       guard
-        let (other, relative) = zip(directories, backup.relatives).first(
-          where: \.1.relation.isConflict
-        ),
-        try members[backup.position].firstOwnRow(relative.relation, with: other) != nil,
+        let (other, relation) = zip(directories, backup.relations).first(where: \.1.isConflict),
+        try members[backup.position].firstOwnRow(relation, with: other) != nil,
         try directories.allSatisfy({ try !SourceRelation($0.reader, other.reader).isConflict })
       else { continue }
       faults[backup.position] = "it has another history than \(other.path)"
@@ -67,9 +64,7 @@ extension Comparison {
         members[best.position].reader,
         members[backup.position].reader
       )
-      if !backup.fits, backup.relatives.contains(where: \.isFromBeforeRepair) {
-        faults[backup.position] = "it is from before a repair of the cluster"
-      } else if best.isFollowed(insteadOf: backup, relation) {
+      if best.isFollowed(insteadOf: backup, relation) {
         faults[backup.position] = "it has another history than \(members[best.position].path)"
       }
     }
@@ -96,7 +91,7 @@ extension Comparison {
       let isBumped =
         try relation.kind == .same && source.isBumped(since: newest.reader, needsProof: true)
       guard !rivals.contains([position]),
-        isBumped || relation.kind == .forked || relation.isConflict && listsKnownMember(position),
+        isBumped || relation.isFork || relation.isConflict && listsKnownMember(position),
         let first = try members[position].firstOwnRow(relation, with: newest)
       else { continue }
       addRival(position)
@@ -186,7 +181,7 @@ extension Comparison {
     let sources = group.map { members[$0].reader }
     guard let own = sources.first(where: { $0.layout.kind == .dataDir }) else { return nil }
     let found = try others.map {
-      try RelatedSources(members[$0[0]].reader, [own]).relatives[0].keysAfterFork()
+      try RelatedSource(own, beside: members[$0[0]].reader).keysAfterFork()
     }
     let keys = found.dropFirst().reduce(found.first ?? []) { $0.intersection($1) }
       .subtracting([WrittenContent.emptyKey])
@@ -199,14 +194,14 @@ extension ComparedMember {
   fileprivate func isOfClusterBefore(_ member: ComparedMember) throws -> Bool {
     let relation = try SourceRelation(member.reader, reader)
     let hasRows = member.database?.isWhole == true && member.database?.isUnused == false
-    if relation.kind == .unrelated, !hasRows { return true }
+    let isUnrelated = relation.isConflict && !relation.isFork
+    if isUnrelated, !hasRows { return true }
     // An entry makes at most one revision.
     let writeCount = try member.reader.log().writes.count
     guard writeCount > 0, database?.revision ?? 1 > writeCount + 1,
       relation.evidence != .otherCluster
     else { return false }
-    return relation.kind == .unrelated
-      || relation.kind == .untold && appliedIndex <= member.lastEntry.index
+    return isUnrelated || relation.kind == .unknown && appliedIndex <= member.lastEntry.index
   }
 
   /// Returns the revision of the first row after a fork; nil if corruption may explain the conflict.

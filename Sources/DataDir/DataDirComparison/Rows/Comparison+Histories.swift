@@ -115,10 +115,9 @@ extension Comparison {
     guard let newest = newestDatabase(of: sound)?.reader,
       // Damage can look like a fork, so also require that its WAL ends in an older term.
       members[position].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0,
-      case let relative = try RelatedSources(newest, [own]).relatives[0],
-      relative.relation.kind == .forked
+      case let relation = try SourceRelation(newest, own), relation.isFork
     else { return nil }
-    let (served, shared) = (try newest.liveRows(at: .max), relative.relation.sharedRevision ?? 0)
+    let (served, shared) = (try newest.liveRows(at: .max), relation.sharedRevision ?? 0)
     let known = ContentTable(try newest.log().writes[...])
     let rows = try own.rows().rows.filter {
       $0.isIntact && $0.sum.main > shared && !$0.isTombstone && !known.contains($0.content)
@@ -139,7 +138,7 @@ extension Comparison {
       case let copy = members[other].reader
     else { return false }
     return try !copy.log().writes.contains { $0.content == last.content }
-      && RelatedSources(own.reader, [copy]).relatives[0].use != .everything
+      && !SourceRelation(own.reader, copy).sharesLog
   }
 
   /// Whether a directory only looks like an older copy of a member, and has data that all others lack.

@@ -51,7 +51,7 @@ extension Comparison {
       else { return false }
     }
     return try grouping.positions.contains {
-      try members[$0].isSound && EarlierRepair(members[$0].reader).mayHaveGivenUp(rowsOf: old)
+      try members[$0].isSound && old.lastIndex() <= members[$0].reader.log().repairedIndex
     }
   }
 }

@@ -150,7 +150,7 @@ extension SourceReader {
   /// Whether this member has another history than a backup; no number of backups then outvotes it.
   fileprivate func hasLeft(_ backup: SourceReader) throws -> Bool {
     guard layout.kind == .dataDir, backup.layout.isSealable else { return false }
-    return try [.forked, .unrelated].contains(SourceRelation(self, backup).kind)
+    return try SourceRelation(self, backup).isConflict
   }
 }
 

@@ -80,9 +80,10 @@ package struct JoinedDatabase: Sendable {
     let peers = try related.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }
     try readBuckets(from: [root] + level + Array(own.dropFirst()))
-    let origins = related.relatives.filter { $0.use == .origin(isProven: true) }.map(\.source)
+
     try addLeasesOfKeys(
-      from: damaged.pairs(of: .lease).isWhole ? [] : [damaged] + related.logs + origins,
+      from: damaged.pairs(of: .lease).isWhole
+        ? [] : [damaged, related.own] + related.usable.map(\.source),
       replacesRest: damaged.isDamaged && level.isEmpty
     )
     mendMarks()

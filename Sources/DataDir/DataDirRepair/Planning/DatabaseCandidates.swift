@@ -35,54 +35,33 @@ struct DatabaseCandidates {
     }.ordered { $0.index > $1.index }
   }
 
-  /// Returns the databases with which a restore may have begun the log, the proven ones first.
+  /// Returns the databases with which a restore may have begun the log.
   ///
-  /// The member's own is among them if it has no row of its log: the backup was copied over it.
-  /// Of those without a proof, only the ones count that fit best: by the transactions of the log,
-  /// and then by their leases, users and roles. Backups come first, and of them the newest.
+  /// These are the newest named backup, and the member's own if it has no row of its log: the backup
+  /// was copied over it. Only the proof tells whether one is right.
   func origins() throws -> [DatabaseChoice] {
     let own = input.related.own
-    guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
-    func named(isProven: Bool) -> [SourceReader] {
-      input.sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }
-        .ordered { $0.parts.backend?.consistentIndex ?? 0 > $1.parts.backend?.consistentIndex ?? 0 }
-        .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
-        .map(\.relative.source).ordered { $0.isSealed && !$1.isSealed }
-    }
+    guard report.kind == .dataDir, case let log = try own.log(), let index = log.restoreIndex,
+      log.runs.first?.lowerBound ?? 0 <= index + 1
+    else { return [] }
+
     let isCopied =
       try own.damage.skippedRestore != nil
       || parts.backend?.consistentIndex ?? 0 > index && EarlierRestore(own).hasNoRowOfItsLog()
-    let proven = named(isProven: true)
-    let all = try (proven + named(isProven: false) + (isCopied ? [own] : [])).map {
-      (source: $0, fit: try OriginFit($0, under: own))
+    // `--bump-revision` writes a row without a key, and marks its revision as compacted.
+    let row = try own.rows().rows.last { $0.isIntact && $0.content.key == WrittenContent.emptyKey }
+    let mark = parts.wal?.compactions.isEmpty == true ? own.compactRevision : 0
+    let bumped = isCopied ? 0 : min(row?.sum.main ?? mark, MemberCommands.plausibleRevisionBound)
+    guard isCopied || !input.isOwnDatabaseUsable else { return [] }
+    let newest = input.possibleOrigins.max { one, other in
+      let (left, right) = (one.parts?.backend, other.parts?.backend)
+      return (left?.revision ?? 1, left?.consistentIndex ?? 0) < (
+        right?.revision ?? 1, right?.consistentIndex ?? 0
+      )
     }
-    let best = all.compactMap(\.fit?.score).max()
-    let likely = all.filter { $0.fit?.score == best }.map(\.source)
-    let fitting = try likely.filter { try OriginBuckets($0).fit(own) != .contradicted }
-    var chosen = fitting.isEmpty ? likely : fitting
-    // If nothing tells them apart, the copied backup is the most likely one.
-    if chosen.contains(where: { $0 === own }) {
-      try chosen.removeAll {
-        try $0.report?.facts.hashKV != report.facts.hashKV
-          || !OriginBuckets($0).isSame(as: OriginBuckets(own))
-      }
-    }
-    chosen += proven
-    let compacted = parts.wal?.compactions.map(\.revision).first {
-      (1..<MemberCommands.plausibleRevisionBound).contains($0)
-    }
-    return try all.compactMap { source, fit in
-      guard let origin = source.report, chosen.contains(where: { $0 === source }) else {
-        return nil
-      }
+    return try [newest, isCopied ? report : nil].compactMap { $0 }.map { origin in
       let revision = origin.parts?.backend?.revision ?? 1
-      var bump = fit?.bump ?? 0
-      // A compaction past all writes suggests a bump. Use an upper bound, so no revision goes back.
-      if bump == 0, !proven.contains(where: { $0 === source }), let compacted,
-        compacted - revision > parts.wal?.lastKnownIndex ?? .max
-      {
-        bump = compacted - revision
-      }
+      let bump = max(bumped - revision, 0)
       var choice = DatabaseChoice(
         origin: try substitution(by: origin),
         .restoreAgain(from: origin.path, index: index, bump: bump),
@@ -92,6 +71,7 @@ struct DatabaseCandidates {
       choice.isBumped = bump > 0
       return choice
     }
+
   }
 
   /// Returns the changes that put the database of a source in the place of the member's.

@@ -4,6 +4,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import RepairProof
 internal import Replay
 
 /// The decision to keep only the database or only the WAL, because they have different histories.
@@ -30,11 +31,9 @@ struct HistoryChoice {
   let whole: SourcePool
   /// Makes the new WAL, with this member's ids and vote; nil if the WAL is kept.
   let newLog: NewLog?
-  /// Whether the database is kept without `--keep`, although it is a backup of another history.
-  let keepsWrongBackup: Bool
 }
 
-/// Tells whether the database and the WAL of the member have diverged, and chooses one of them.
+/// Carries out `--keep`, and asks for it if the database and the WAL have different histories.
 struct HistoryChooser {
   private let input: RepairInput
 
@@ -46,19 +45,16 @@ struct HistoryChooser {
 
   init(_ input: RepairInput) { self.input = input }
 
-  /// Chooses the database or the WAL if they have diverged or `--keep` is given; otherwise nil.
+  /// Sets the database or the WAL aside if `--keep` is given; otherwise nil.
   ///
   /// - Parameter view: Verifies the directory without some of its files.
   /// - Returns: The choice, and the directory with only that history.
-  /// - Throws: ``RepairRefusal`` if the member has no WAL, or may not give it up; `FileError`.
+  /// - Throws: ``RepairRefusal`` if the choice is missing, or cannot be carried out; `FileError`.
   func historyChoice(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> (
     HistoryChoice, HistoryChoice.View
   )? {
     guard report.kind == .dataDir else { return nil }
-    let asked = goal.keptHistory
-    let isWrongBackup = try isWrongBackup()
-    let isProven =
-      try related.own.damage.hasOtherHistory || isWrongBackup || isRefutedBySource(view)
+    let (asked, isProven) = (goal.keptHistory, related.own.damage.hasOtherHistory)
     guard asked != nil || isProven else { return nil }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
@@ -72,33 +68,31 @@ struct HistoryChooser {
       if MembershipChange(input).changesMembers { return nil }
       guard isOutvotedBySoundMember else { throw RepairRefusal.othersMayServeRows }
     }
+    guard let asked else { throw conflict }
     func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
       HistoryChoice(
         kept: KeptHistory(
           part: part,
-          isAsked: asked != nil,
+
           isProven: isProven,
           lacksRestoredData: related.own.damage.lacksRestoredData
         ),
         whole: input.pool,
-        newLog: newLog,
-        keepsWrongBackup: part == .database && asked == nil && isWrongBackup
+        newLog: newLog
       )
     }
-    if asked != .database {
+    if asked == .wal {
       if !input.isAlone, !isProven, input.peerLogs.isEmpty,
         let applied = related.own.consistentIndex,
         applied > wal.lastValidIndex
       {
         throw RepairRefusal.wouldForget(DataLoss(.lost, .entries(wal.lastValidIndex + 1...applied)))
       }
-      var ofLog = try view(without(.database))
-      if !hasServed { ofLog.related = try ofLog.related.withoutCopies(of: related.own) }
-      // With `--keep wal`, the operator names only backups that the WAL continues.
-      if asked == .wal, input.isAlone { try ofLog.related.assumeUnproven() }
-      if try asked == .wal || !input.isAlone || prefersLog(ofLog.related, hasServed: hasServed) {
-        return (choice(.wal), ofLog)
+      var kept = try view(without(.database))
+      if isProven, !hasServed, let last = try related.own.lastPut() {
+        kept.related = try kept.related.leavingOut { try RowList($0.rows().rows).has(last) }
       }
+      return (choice(.wal), kept)
     }
     guard input.isAlone else { throw RepairRefusal.needsOwnLog }
     // The later search has no WAL, and so cannot tell which voters have joined after its end.
@@ -112,9 +106,31 @@ struct HistoryChooser {
       )
     }
     var kept = try view(without(.wal))
-    kept.related = kept.related.withoutAssumed()
-    if !hasServed { kept.related = try kept.related.withoutStates(ofLogIn: related) }
+    if !hasServed {
+      kept.related = try kept.related.leavingOut { [own = related.own] source in
+        let evidence = try SourceRelation(own, source).evidence
+        if case .sameEntry = evidence { return true }
+        return evidence == .loggedRows
+      }
+    }
     return (ofDatabase, kept)
+  }
+
+  /// The refusal that names the database, the WAL and what shows their difference.
+  private var conflict: RepairRefusal {
+    let errors = report.findings.filter { $0.severity == .error }
+    let problems: [Problem] = [
+      .restoredDataMissing, .rowsUnlogged, .revisionAboveLog, .surplusRevisions,
+    ]
+    guard
+      let finding = problems.lazy.compactMap({ problem in errors.first { $0.problem == problem } })
+        .first
+    else { preconditionFailure("no finding of \(report.path) shows another history") }
+    return .databaseConflicts(
+      database: parts.layout.database?.path ?? report.path,
+      log: parts.layout.wal?.path ?? report.path,
+      finding
+    )
   }
 
   /// Whether a sound member has applied the same entries, and no named member has foreign rows.
@@ -126,59 +142,6 @@ struct HistoryChooser {
       && peers.contains {
         PeerLog($0, for: parts)?.lastEntry.index ?? 0 >= applied && $0.report.verdict != .errors
       }
-  }
-
-  /// Whether the database is a copied backup, and the WAL was begun with another one.
-  private func isWrongBackup() throws -> Bool {
-    let own = related.own
-    return try own.damage.skippedRestore != nil && OriginFit(own, under: own)?.isRefuted == true
-  }
-
-  /// Whether the database has no row of the WAL, and contradicts a source that has some.
-  private func isRefutedBySource(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> Bool
-  {
-    guard report.verdict == .errors else { return false }
-    let isCopiedBackup = related.own.damage.skippedRestore != nil
-    let rivals = try related.relatives.indices.filter { position in
-      let relative = related.relatives[position]
-      if case .otherRow = relative.relation.evidence { return true }
-      // For a copied backup, `SourceRelation` compares only the WAL, so compare the rows here.
-      return try isCopiedBackup && related.own.hasOtherRow(than: relative.source)
-    }
-    guard !rivals.isEmpty, try isCopiedBackup || related.possibleFork()?.entry == 0 else {
-      return false
-    }
-    let ofLog = try view(without(.database)).related.relatives
-    return rivals.contains {
-      ofLog[$0].use == .everything && ofLog[$0].relation.evidence == .loggedRows
-    }
-  }
-
-  /// Whether to keep the WAL by default, which needs all entries from index 1 or a backup.
-  private func prefersLog(_ ofLog: RelatedSources, hasServed: Bool) throws -> Bool {
-    let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
-    let isWhole = parts.backend?.isWhole == true && !related.own.damage.lacksRestoredData
-    if hasServed { return try hasBase && !isWhole || hasAppliedLogToBackup() }
-    if hasBase, try !isWhole || !related.own.overlap().hasSharedRow { return true }
-    // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
-    let last = try related.own.log().writes.last?.index ?? 0
-    return (hasBase || parts.wal?.beginsWithoutDatabase == true)
-      && last > related.own.consistentIndex ?? 0
-  }
-
-  /// Whether etcd has replayed the old WAL on a restored backup, and no client used the result.
-  ///
-  /// This happens if a restore forgets `--wal-dir`. The database then has no write that the WAL lacks.
-  private func hasAppliedLogToBackup() throws -> Bool {
-    // Only a restore takes a snapshot in term 1.
-    guard parts.wal?.beginsWithoutDatabase == true, parts.wal?.isWhole == true,
-      parts.snap?.files.contains(where: { $0.metadata?.term == 1 }) == true,
-      try !related.own.overlap().hasForeignRow
-    else { return false }
-    // A `mod_revision` above what the WAL alone can reach shows that a client read this database.
-    return try related.own.log().writes.enumerated().allSatisfy { count, write in
-      write.expectedRevision ?? 0 <= count + 1
-    }
   }
 
   /// Returns the changes that hide a part.
@@ -196,5 +159,14 @@ struct HistoryChooser {
     // The database to keep may be a `.snap.db` file that the next start would have installed.
     if Set(databases).count == 2 { changes.substitutes[databases[1]] = databases[0] }
     return changes
+  }
+}
+
+extension RelatedSources {
+  /// Returns the same without the sources that have the history of the part which is given up.
+  fileprivate func leavingOut(_ isOfOtherPart: (SourceReader) throws -> Bool) throws
+    -> RelatedSources
+  {
+    try RelatedSources(own, relatives.map(\.source).filter { try !isOfOtherPart($0) })
   }
 }

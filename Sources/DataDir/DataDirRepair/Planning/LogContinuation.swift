@@ -243,7 +243,7 @@ struct LogContinuation {
     let own = log.entries(after: start, endingIn: ownPath, before: limit)
     let isAlone =
       change.leavesOthers || membership.servesAlone(metadata.nodeID) && !input.needsOthers
-    let isWhole = input.report.logEnd == .shown && parts.wal?.isWhole == true
+    let isWhole = input.report.logEnd == .shown && parts.wal?.isWhole == true && !related.wasWiped
     let reachesEnd = own?.entries.last?.index ?? start >= parts.wal?.lastKnownIndex ?? 0
     if !isAlone, change.learnerRule == nil, isWhole, reachesEnd { return own ?? EntrySequence() }
     let others = log.entries(after: start, endingIn: log.wals.map(\.path).filter { $0 != ownPath })

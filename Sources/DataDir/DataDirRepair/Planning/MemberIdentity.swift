@@ -20,7 +20,9 @@ struct MemberIdentity {
   /// Without a WAL the member id is unknown, so the directory may belong to a learner. A wiped member
   /// may have no member list, so the lists of the other members are used.
   var needsOthers: Bool {
-    parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
+    let isUnlisted = parts.members.isEmpty && peerLogs.contains(where: \.parts.needsOthers)
+    return parts.needsOthers
+      || parts.wal?.metadata == nil && (isUnlisted || !absentLearners.isEmpty)
       || input.related.wasWiped
   }
 

@@ -24,7 +24,7 @@ struct PlanProver {
     claims = ClaimMaker(
       pool: input.pool,
       open: input.checks.open,
-      isVouchedFor: input.goal.keptHistory == .wal
+      isVouchedFor: input.goal.keptHistory == .wal && input.possibleOrigins.count == 1
     )
   }
 
@@ -47,21 +47,12 @@ struct PlanProver {
         plan.proof?.outcome(of: .link) != .holds
       {
         // A salvage takes nothing from other sources then.
-        if plan.state != .mixed, plan.losses.contains(where: isOfUnlinkedSource) { return nil }
-        if mayTakeEntries, kept.isAsked { return try proven(propose, mayTakeEntries: false) }
+        if plan.state != .mixed, plan.objections.contains(where: isOfUnlinkedSource) { return nil }
+        if mayTakeEntries { return try proven(propose, mayTakeEntries: false) }
       }
       if !proposals.change.leavesLearnersApart(plan) || rule == .remove { return plan }
     }
     return nil
-  }
-
-  /// Proposes the wanted revision from the rows of all sources; nil if they do not prove it.
-  func planOfMoment(by states: StateProposals) throws -> RepairPlan? {
-    guard case .revision(let revision) = goal.moment,
-      var plan = try ifReached({ try states.provenPlan(at: revision) })
-    else { return nil }
-    try prove(&plan)
-    return plan.proof?.outcome(of: .base) == .holds ? plan : nil
   }
 
   /// Adds the choice of a history to a plan, with the losses of the other one.
@@ -75,6 +66,7 @@ struct PlanProver {
     )
     var claim = try claims.claim(of: plan, promise)
     claim.setsLogAside = choice.kept.part == .database
+    claim.setsDatabaseAside = choice.kept.part == .wal
     try plan.take(claim, in: choice.whole)
     return plan
   }
@@ -113,11 +105,11 @@ struct PlanProver {
     guard proof.outcome(of: .run) != .undecided else { throw RepairRefusal.noDatabase(nil) }
     guard !claim.result.isAlone else { return }
     if plan.restoresAgain, proof.outcome(of: .link) != .holds { throw RepairRefusal.originUnproven }
-    if let loss = plan.losses.first(where: \.splitsCluster), proof.outcome(of: .end) != .holds {
+    if let loss = plan.objections.first(where: \.splitsCluster), proof.outcome(of: .end) != .holds {
       throw loss.isOfEntries ? RepairRefusal.wouldForget(loss) : .wouldDiffer(loss)
     }
     guard proof.outcome(of: .quorum) == .holds else { throw RepairRefusal.voteUnknown }
-    if let loss = plan.losses.first(where: \.splitsCluster) {
+    if let loss = plan.objections.first(where: \.splitsCluster) {
       throw RepairRefusal.wouldDiffer(loss)
     }
   }
@@ -143,12 +135,12 @@ struct PlanProver {
 }
 
 extension RepairPlan {
-  /// Checks a claim about it against some sources, and keeps what is proven.
+  /// Checks a claim about it against all sources, and keeps what is proven.
   @discardableResult
-  mutating func take(_ claim: Claim, in pool: SourcePool, without paths: [String] = []) throws
+  mutating func take(_ claim: Claim, in pool: SourcePool) throws
     -> Proof
   {
-    let proof = try Proof(of: claim, in: try pool.all().filter { !paths.contains($0.path) })
+    let proof = try Proof(of: claim, in: try pool.all())
     (self.proof, lookup) = (proof, SourceLookup(pool.related))
     losses = try LossList.losses(by: proof, of: claim, in: pool)
     basis = ProofBasis(claim)

@@ -2,66 +2,76 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import Histories
+internal import ProofReading
 internal import RepairProof
 internal import SchemaFormat
 
-/// Guesses which of two plans with a loss is the better one; it has no say in their grades.
+/// Puts plans into their order: the fewest listed losses, and among equals the proven one.
 struct PlanRanking {
   let related: RelatedSources
 
   /// Returns whether a plan should take the place of one that was found earlier.
   func prefers(_ plan: RepairPlan, to other: RepairPlan) -> Bool {
-    let (new, old) = (weight(of: plan), weight(of: other))
-    // The backups that a restore may have begun with are proposed in the order of their fit.
-    if plan.losesData, plan.restoresAgain, other.restoresAgain { return new.0 < old.0 }
-    return new < old || new == old && other.repeatsDowngrade && !plan.repeatsDowngrade
+    let (new, old) = (weights(of: plan), weights(of: other))
+    return new.lexicographicallyPrecedes(old)
+      || new == old && other.repeatsDowngrade && !plan.repeatsDowngrade
   }
 
-  /// How much a plan loses.
-  ///
-  /// If two lose as much for certain, a database without gaps is better. Then it counts how many
-  /// sources have other values.
-  private func weight(of plan: RepairPlan) -> (Double, Int, Int, Double) {
-    let untold = related.relatives.filter { $0.use == .unproven }.map(\.source.path)
-    let foreign = (related.foreignPaths + untold).flatMap {
-      [DataLoss.Subject.rows(of: $0), .unusedSource($0)]
-    }
-    // Learners that must go only because the revision jumps are no reason against a plan.
-    let isSplit = plan.losses.contains { $0.splitsCluster && $0.subject != .bucket(.members) }
-    let ignored = foreign + (isSplit ? [] : [.bucket(.members)])
-    let sizes = DataLoss.sizes(of: plan.losses.filter { !ignored.contains($0.subject) })
-    let hasGaps = plan.proof?.objections(to: .base).contains {
-      if case .unreadableRows = $0.subject { true } else { false }
-    }
-    return (
-      sizes.certain, hasGaps == true ? 1 : 0, plan.proof.map(dissentWeight) ?? 0, sizes.possible
-    )
-  }
-
-  /// Whether a loss says that a sound member is not what it seems.
-  ///
-  /// Nothing is written or given up, so other voters do not matter, nor a value that a second
-  /// member confirms.
-  func isDoubt(_ loss: DataLoss, by proof: Proof) -> Bool {
-    switch loss.subject {
-    case .keptRows(.disputed):
-      !related.logs.dropFirst().contains {
-        $0.layout.kind == .dataDir && $0.report?.parts?.backend?.isWhole == true
-          && !dissenters(proof).contains($0.path)
+  /// Returns whether a salvage may keep keys that the best plan so far does not.
+  func needsSalvage(after least: RepairPlan?, isOwnDatabaseUsable: Bool) throws -> Bool {
+    guard let least, let proof = least.proof else { return true }
+    // Rows of another history than a proven one are not worth it.
+    let isProven = [.base, .link].allSatisfy { proof.outcome(of: $0) == .holds }
+    if least.isExactToEnd || isProven && proof.outcome(of: .dissent) == .fails { return false }
+    // Nor can it take what etcd has cut off before it used the indexes again.
+    let losses = least.losses.filter { loss in
+      switch loss.subject {
+      case .cutEntries: false
+      case .unusedSource: !least.isTiedToLog
+      case _: true
       }
-    case .bucket: loss.kind != .mayBeLost
-    case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
-    case _: true
     }
+    guard !losses.unservedKeys.isEmpty else { return false }
+    // A join has weighed the member's own rows and entries already.
+    if case .joined = least.database, related.usable.isEmpty, proof.outcome(of: .end) != .fails,
+      !least.objections.contains(where: { $0.subject == .anything })
+    {
+      return false
+    }
+    // Entries behind a lost write may have had another outcome, so they do not outweigh a proven state.
+    let dropsLog = !proof.entries.pieces.contains { $0.log.path == related.own.path }
+    // The replay on a restored backup knows best which requests have failed.
+    let isReplayed = least.restoresAgain && proof.outcome(of: .base) == .holds
+    let isBroken =
+      !isReplayed
+      && (proof.grade == .unproven || dropsLog || !losses.filter(\.isOfRows).unservedKeys.isEmpty)
+    let lacksRowsOfOthers = proof.objections(to: .end).contains {
+      if case .revisions = $0.subject { $0.path != related.own.path } else { false }
+    }
+    return try isBroken && (!isOwnDatabaseUsable || lacksRowsOfOthers)
+      || !isReplayed && related.history().lastProvenRevision() ?? 0 > proof.lastRevision
   }
 
-  private func dissentWeight(_ proof: Proof) -> Int {
-    let all = [related.own] + related.relatives.map(\.source)
-    return all.filter { dissenters(proof).contains($0.path) }.map(weight).reduce(0, +)
-  }
-
-  private func dissenters(_ proof: Proof) -> [String] {
-    proof.objections(to: .dissent).filter { $0.subject == .keptRows(.disputed) }.compactMap(\.path)
+  /// The weights of a plan, the decisive one first; the lower, the better.
+  private func weights(of plan: RepairPlan) -> [Int] {
+    guard let proof = plan.proof else { return [.max] }
+    let open = [Proof.Clause.base, .link].count { proof.outcome(of: $0) != .holds }
+    let paths = proof.objections(to: .dissent).compactMap(\.path)
+    let dissent = ([related.own] + related.relatives.map(\.source)).filter {
+      paths.contains($0.path)
+    }.map(weight).reduce(0, +)
+    let names = plan.losses.filter { !$0.isOfKeys && $0.subject != .bucket(.members) }.flatMap(
+      \.keys
+    )
+    let doubted = plan.losses.filter { $0.kind == .doubtful }.flatMap(\.keys)
+    // An entry that has left no row may have failed, so it counts less than what was served.
+    let served = plan.losses.filter { $0.kind != .mayBeLost || $0.subject.indexes == nil }
+    return [
+      served.unservedKeys.count, plan.losses.unservedKeys.count, proof.grade.rank,
+      plan.state == .latest ? 0 : 1, open,
+      dissent,
+      names.count, doubted.count, -Int(proof.lastRevision),
+    ]
   }
 
   /// A backup with a checksum may show the only member before its damage.

@@ -30,8 +30,8 @@ struct PlanSearch {
   private var related: RelatedSources { input.related }
   private var goal: RepairGoal { input.goal }
   private var candidates: DatabaseCandidates { DatabaseCandidates(input) }
-  private var ranking: PlanRanking { PlanRanking(related: related) }
 
+  private var ranking: PlanRanking { PlanRanking(related: related) }
   private var consistent: ConsistentSearch {
     ConsistentSearch(prover, older: older, rebuild: rebuild)
   }
@@ -51,7 +51,7 @@ struct PlanSearch {
     plan = try prover.withChoice(plan)
     guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
     // A proven state that ends with the log is the newest one.
-    let isNewest = plan.proof?.grade == .earlier && !plan.losses.contains(where: \.isOfRows)
+    let isNewest = plan.proof?.grade == .earlier && !plan.objections.contains(where: \.isOfRows)
     if !goal.isConsistent, isNewest || isOnlyPlan(plan) { return plan }
     let consistent = try consistent.plan().map(prover.withChoice)
     if goal.isConsistent {
@@ -68,8 +68,7 @@ struct PlanSearch {
     }
 
     if let consistent, case .earlier(let revision, _) = consistent.state {
-
-      let grade = consistent.proof?.grade ?? .unproven
+      let grade = consistent.proof.map { Grade($0) } ?? .unproven
       plan.consistent = ConsistentResult(
         revision: revision,
         grade: grade,
@@ -82,7 +81,7 @@ struct PlanSearch {
   /// Whether a plan keeps a sound database beside a truncated WAL, which says nothing against it.
   private func isOnlyPlan(_ plan: RepairPlan) -> Bool {
     report.logEnd?.isTruncated == true && input.isOwnDatabaseUsable && plan.keepsOwnRows
-      && plan.losses.allSatisfy(\.isOfEntries)
+      && plan.objections.allSatisfy(\.isOfEntries)
   }
 
   /// Returns the plan that keeps the most data.
@@ -104,9 +103,6 @@ struct PlanSearch {
             try StateProposals(proposals).plan(keeping: state, on: proposals.input.fileSystem)
           }
         }
-        try consider { [prover, rebuild] in
-          try prover.planOfMoment(by: StateProposals($0, rebuild: rebuild))
-        }
       }
       return least ?? input.refused(refusal ?? .noDatabase(nil))
     }
@@ -119,8 +115,10 @@ struct PlanSearch {
   /// Returns the repair that loses least, for files that cannot stay as they are.
   private mutating func repair() throws -> RepairPlan {
     try searchDatabases()
-    if !isSettled { try searchKeys() }
-    if let plan = try least.flatMap(consistent.plan(laterThan:)) { least = plan }
+    if try ranking.needsSalvage(after: least, isOwnDatabaseUsable: input.isOwnDatabaseUsable) {
+      try searchKeys()
+    }
+
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled || least?.keepsOwnRows == true,
       !MembershipChange(input).changesMembers,
@@ -134,49 +132,58 @@ struct PlanSearch {
   /// Lets a member on which etcd serves stay as it is, unless some file shows what it lacks.
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
-    // After a lost meta page or an earlier cut, only another source can do more than the warning of `verify`.
-    let hasSigns =
-      report.findings.contains {
-        $0.severity > .notice && !$0.isOne(of: [.metaStale, .truncatedEarlier])
-      }
-      || !report.digests.isEmpty
-    guard input.isMended || hasSigns || !related.relatives.isEmpty else { return plan }
-    let claim = try prover.claims.claim(of: plan, RepairPromise(report))
-    let proof = try plan.take(
-      claim,
-      in: input.pool,
-      without: input.isMended ? [] : try input.pool.pathsBesideSoundMember()
-    )
-    let doubts =
-      input.isMended ? plan.losses : plan.losses.filter { ranking.isDoubt($0, by: proof) }
-    guard let doubt = doubts.first else {
-      if !input.isMended, let path = try input.pool.pathOfLaterRows(than: claim.start.revision) {
-        return input.refused(.unprovenSource(path))
-      }
-      return input.isMended ? plan : RepairPlan(report, on: input.fileSystem, .sound)
+    let hasSigns = report.hasSignsOfLoss || !report.digests.isEmpty
+    guard goal.provesSoundFiles || input.isMended || hasSigns || !related.relatives.isEmpty else {
+      return plan
     }
+    let claim = try prover.claims.claim(of: plan, RepairPromise(report))
+    try plan.take(claim, in: input.pool)
+    var staying = plan
+    staying.losses = []
+    let lacks =
+      input.isMended
+      ? plan.losses
+      : plan.losses.filter { isLacking($0, doubtsFiles: hasSigns || !claim.result.isAlone) }
+    guard let lack = lacks.first else { return staying }
     // A sound member can stay as it is; one whose log had to be mended needs a result.
-    let canStay = claim.result.isAlone || !doubts.contains(where: \.splitsCluster)
-    let mended = input.isMended && canStay ? plan : nil
-    for case .unusedSource(let path) in doubts.map(\.subject) {
+    let mended =
+      input.isMended && (claim.result.isAlone || !lacks.contains(where: \.splitsCluster))
+      ? plan : nil
+    try searchDatabases()
+    if let least, !least.losesData { return least }
+    for case .unusedSource(let path) in lacks.map(\.subject) {
       return mended ?? input.refused(.unprovenSource(path))
     }
-    try searchDatabases()
-    if let least,
-      !least.losesData || doubts.contains(where: \.isOfEntries)
-        || ranking.prefers(least, to: plan)
-    {
+    if let least, lacks.contains(where: \.isOfEntries) || ranking.prefers(least, to: plan) {
       return least
     }
     if let mended { return mended }
-    return input.refused(
-      doubt.isOfEntries && input.isMended ? .wouldForget(doubt) : .undecided(doubt)
-    )
+    return input.refused(lack.isOfEntries && input.isMended ? .wouldForget(lack) : .undecided(lack))
+  }
+
+  /// Whether a loss says that a member on which etcd serves lacks something that a repair is about.
+  ///
+  /// A bare index counts only with `doubtsFiles`: `verify` has warned, or others rely on the member.
+  private func isLacking(_ loss: DataLoss, doubtsFiles: Bool) -> Bool {
+    switch loss.subject {
+    // The member keeps its voters, and `verify` tells what etcd has cut off before it went on.
+    case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
+    case .cutEntries(_, let path): related.relatives.contains { $0.source.path == path }
+    case .unusedSource(let path): !loss.keys.isEmpty || report.digests.contains { $0.path == path }
+    case .bucket: loss.kind != .mayBeLost || !loss.keys.isEmpty
+    case .keptRows: true
+    case _: doubtsFiles || !loss.keys.isEmpty
+    }
   }
 
   private mutating func searchDatabases() throws {
     try searchFiles()
     if needsNewDatabase { try searchNewDatabases() }
+    let others =
+      input.isAlone && !isSettled ? input.sources.filter { !$0.relative.mayShareLog } : []
+    for database in try candidates.databases(of: others) {
+      try consider({ try $0.plan(with: database) }, needsTie: input.isOwnDatabaseUsable)
+    }
     // Of another host, single rows are fetched rather than the whole database.
     if !isSettled { try search(candidates.databasesOfPeers(areFar: true)) }
   }
@@ -212,7 +219,9 @@ struct PlanSearch {
     // No other database brings back the leases and users that lost entries have changed.
     return !isSettled
       && (!input.isOwnDatabaseUsable
-        || least.losses.contains { !$0.isOfEntries && !$0.mayBeOfOtherBucket })
+        || least.objections.contains {
+          !$0.isOfEntries && !$0.mayBeOfOtherBucket && $0.subject != .keptRows(.uncommitted)
+        })
   }
 
   /// Tries the databases that exist as files: first with the old log, then with a new one.
@@ -267,7 +276,7 @@ struct PlanSearch {
         if source === related.own { rebuild = found }
         var database = DatabaseChoice(found)
         database.isOfOwnLog = source === related.own
-        if found.lastIndex > 0 { try consider { try $0.plan(with: database) } }
+        if try hasAllFounders(found) { try consider { try $0.plan(with: database) } }
       } catch let error as ReplayError {
         failure = source === related.own ? error : failure
         withHoles.append(source)
@@ -277,11 +286,19 @@ struct PlanSearch {
     return failure
   }
 
+  /// Whether a replay has applied an entry, and no WAL shows a founder after its end.
+  private func hasAllFounders(_ rebuild: DatabaseRebuild) throws -> Bool {
+    try rebuild.lastIndex > 0
+      && !related.logs.contains { try $0.log().term(at: rebuild.lastIndex + 1) == 1 }
+  }
+
   /// Tries the entries before the first hole in a WAL, if other WALs lead over that hole.
   private mutating func searchBeforeHole(in source: SourceReader) throws {
     guard related.logs.count > 1, case let log = try source.log(), log.isFounding,
-      log.runs.count > 1, let found = try ifReached({ try input.checks.rebuild(source, true) })
+      log.runs.count > 1, let found = try ifReached({ try input.checks.rebuild(source, true) }),
+      try hasAllFounders(found)
     else { return }
+
     var database = DatabaseChoice(found)
     database.isOfOwnLog = false
     try consider { proposals in
@@ -296,55 +313,50 @@ struct PlanSearch {
     let failure = try searchReplay()
     input.checks.endReplay()
     for origin in isSettled ? [] : try candidates.origins() {
-      try consider { try $0.plan(refounding: origin) }
+      try consider({ try $0.plan(refounding: origin) }, needsTie: least?.isTiedToLog == true)
     }
     guard !input.isOwnDatabaseUsable || least != nil else { return }
-    // A join would be an empty database.
-    if try related.relatives.count(where: { $0.use == .unproven }) > 1 && related.own.isBlank() {
-      return refusal = refusal ?? .historyUnknown
-    }
     for primary in [related.own]
       + input.peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source)
     {
       try consider { try $0.joinedPlan(primary) }
     }
     // A join drops rows to fit the WAL. If the consistent index is outside the WAL, try keeping all.
-    if input.isAlone, !related.own.isDamaged, least?.droppedKeyCount ?? 0 > 0,
+    if input.isAlone, !related.own.isDamaged, least?.losses.unservedKeys.isEmpty == false,
       let database = DatabaseChoice(report), parts.wal?.term(at: database.index) == nil,
       related.own.damage.skippedRestore == nil
     {
       try consider { try $0.plan(refounding: database) }
-    }
-    if input.isAlone, !input.isOwnDatabaseUsable, !isSettled {
-      for database in try candidates.databases(of: input.sources.filter(\.relative.mayBeWhole)) {
-        try consider { try $0.plan(with: database) }
-      }
     }
     if refusal == nil { refusal = .noDatabase(failure) }
   }
 
   /// Tries to salvage single keys.
   private mutating func searchKeys() throws {
-    // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
-    if let least, input.isOwnDatabaseUsable || !least.dropsLogForOlderDatabase {
-      let droppedKeyCount = least.droppedKeyCount
-      guard related.own.isDamaged, droppedKeyCount > 0,
-        try droppedKeyCount * 10 > Set(related.own.rows().rows.map(\.content.key)).count
-      else { return }
-    }
     // What keeps the last resort from being written is what the operator can do something about.
-    let other = (plan: least.take(), refusal: refusal.take())
+    let earlier = refusal.take()
     try consider { [rebuild] in try StateProposals($0, rebuild: rebuild).salvagePlan() }
-    (least, refusal) = (least ?? other.plan, refusal ?? other.refusal)
+    refusal = refusal ?? earlier
   }
 
   /// Has a proposal checked, unless a plan without a loss is known.
-  private mutating func consider(_ propose: (Proposals) throws -> RepairPlan?) throws {
+  ///
+  /// With `needsTie`, it counts only if its database is proven to belong with the WAL.
+  private mutating func consider(
+    _ propose: (Proposals) throws -> RepairPlan?,
+    needsTie: Bool = false
+  ) throws {
     guard !isSettled else { return }
     do {
-      guard var plan = try prover.proven(propose) else { return }
+      guard var plan = try prover.proven(propose), !needsTie || plan.isTiedToLog else { return }
+      // No guess takes the place of a database that passes, or of a complete replay.
+      if case .joined = plan.database, input.isOwnDatabaseUsable || least?.isExactToEnd == true,
+        plan.proof?.outcome(of: .base) != .holds
+      {
+        return
+      }
       if case .joined(let rows) = plan.database, plan.losesData,
-        rows.lacksHistory || plan.losses.contains(where: \.leavesGaps)
+        rows.lacksHistory || plan.objections.contains(where: \.leavesGaps)
       {
         try plan.compact()
       }

@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// Says what to do instead of a repair that is refused.
@@ -29,9 +30,12 @@ package struct RefusalAdvice {
     switch refusal {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
-    case .historyUnknown:
-      let verify = ShellCommand(["assay", "verify"] + named).text
-      return "compare their histories: \(verify); then name only those of the history to keep"
+    case .conflict(let one, let other, let evidence):
+      guard one == path else {
+        return "leave out either \(shown(one)) or \(shown(other)); `assay diff` lists what differs"
+      }
+      return adviceOnConflict(mayBeInDatabase: !evidence.isOfEntries && report.verdict == .errors)
+    case .databaseConflicts(_, _, let finding): return adviceOnHistories(finding)
     case .noDatabase, .indexUnreadable: return adviceWithoutDatabase(further: further)
     case .noData: return "if this was its first start, start it again; otherwise \(further)"
     case .noRightValue:
@@ -57,7 +61,8 @@ package struct RefusalAdvice {
       return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
         + "the history of this member, let it go on alone: \(withoutMembers)"
     case .undecided:
-      return "name a third member or a backup, too; `assay diff` lists the keys that differ"
+      return
+        "`assay diff` lists what differs; leave out the source that is wrong, or name a third one"
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
       return adviceWithOrWithoutOthers
     case .noLogToKeep: return "if etcd runs with --wal-dir, give that option; or leave out --keep"
@@ -93,6 +98,37 @@ package struct RefusalAdvice {
   /// The same with the named backups, but no other member.
   private var commandWithoutMembers: String {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
+  }
+
+  /// Returns the choices if further sources have another history.
+  private func adviceOnConflict(mayBeInDatabase: Bool) -> String {
+    let named = otherReports.map(\.path)
+    let all = ShellCommand(
+      ["assay", "verify", path] + named + (report.parts?.layout.logOption ?? [])
+    ).text
+    let rest = command(with: named.filter { !plan.conflictingPaths.contains($0) })
+    let keepsLog = mayBeInDatabase && goal.keptHistory == nil && report.parts?.wal != nil
+    return
+      "to keep the history of \(shown(path)), leave out \(listed(plan.conflictingPaths.map(shown))): \(rest). "
+      + (keepsLog
+        ? "If only its database is wrong: \(command(with: named) { $0.keptHistory = .wal }). " : "")
+      + "For a plan with each history: \(all)"
+  }
+
+  /// Returns the choices if the database has another history than the WAL.
+  private func adviceOnHistories(_ finding: Finding) -> String {
+    let named = otherReports.map(\.path)
+    let (wal, database) = (
+      command(with: named) { $0.keptHistory = .wal },
+      command(with: named) { $0.keptHistory = .database }
+    )
+    guard goal.goesOnAlone || report.parts?.needsOthers != true else {
+      return "give up the database: \(wal)"
+    }
+    return finding.problem == .restoredDataMissing
+      ? "to apply the WAL to the restored backup again, name that: \(wal). To keep only what etcd serves now: \(database)"
+      : "if db was copied here by mistake: \(wal). If it was restored on purpose, or etcd has run on a "
+        + "truncated WAL: \(database)"
   }
 
   /// Returns the advice if no database can be used; `further` asks for more sources.

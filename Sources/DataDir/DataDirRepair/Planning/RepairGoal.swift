@@ -13,7 +13,7 @@ package struct RepairGoal: Sendable {
   package var peerURLs: [MemberRecord] = []
   /// Whether to turn the member into a single-member cluster after quorum loss.
   package var goesOnAlone = false
-  /// The value of `--keep`; if nil, the planner chooses only after a proven divergence.
+  /// The value of `--keep`.
   package var keptHistory: HistoryPart?
   /// The state to go on from.
   package var moment = LogMoment.end
@@ -23,6 +23,8 @@ package struct RepairGoal: Sendable {
   package var keepsRevision = false
   /// Whether such a state is looked for as a second result, which takes longer than the plan.
   package var offersConsistent = true
+  /// Whether files that need no repair get a proof, too.
+  package var provesSoundFiles = false
   /// Name and peer URLs from the deployment, used if the data directory has none.
   package var member: MemberRecord?
   /// The flags of the server, as far as they are known.

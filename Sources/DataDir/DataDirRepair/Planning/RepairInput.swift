@@ -29,10 +29,14 @@ struct RepairInput {
   let parts: DirectoryParts
   /// What other members and backups can give to its history.
   let related: RelatedSources
-  /// These sources.
+  /// Those of them that have no conflict with it.
   let sources: [Source]
-  /// Those of them that have the same log.
-  var peers: [Source] { sources.filter { $0.relative.use == .everything } }
+  /// Those of them that may have the same log; beside a usable database, that must be shown.
+  var peers: [Source] {
+    sources.filter {
+      $0.relative.relation.sharesLog || $0.relative.mayShareLog && !isOwnDatabaseUsable
+    }
+  }
   /// Those of them whose logs prove what this one held.
   let peerLogs: [PeerLog]
   /// The file system from which all sources are read.
@@ -66,11 +70,21 @@ struct RepairInput {
     }
     (self.report, self.parts, self.related, self.goal) = (report, parts, related, goal)
     (self.fileSystem, self.checks, self.progress) = (fileSystem, checks, progress)
-    sources = related.relatives.compactMap(Source.init)
+    sources = related.usable.compactMap(Source.init)
     peerLogs = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
     pool = SourcePool(related, goal, segments: segments, on: fileSystem)
     self.isMended = isMended
+  }
+
+  /// The databases with which a restore may have begun the WAL; only backups, if any is named.
+  var possibleOrigins: [TargetReport] {
+    let found = sources.filter { source in
+      source.hasSoundDatabase && !source.relative.relation.sharesLog
+        && source.parts.backend?.consistentIndex != nil
+        && source.parts.wal?.lastIndex == nil
+    }.map(\.report)
+    return found.contains { $0.kind == .backup } ? found.filter { $0.kind == .backup } : found
   }
 
   /// Whether the member needs others for a quorum.

@@ -17,42 +17,19 @@ extension RepairPlan {
     }
   }
 
-  /// Whether the keys of the result are put together from the rows and entries of all sources.
-  var joinsKeys: Bool {
-    guard case .repair(let steps, _) = verdict else { return false }
-    return steps.contains { step in
-      if case .provenKeys = step { true } else if case .salvageKeys = step { true } else { false }
-    }
-  }
-
   /// Whether it takes a backup as the database with which a restore began the WAL.
   package var restoresAgain: Bool {
     guard case .repair(let steps, _) = verdict else { return false }
     return steps.contains { if case .restoreAgain = $0 { true } else { false } }
   }
 
-  /// The revision before the first whose rows are missing or in doubt; nil if there is none.
-  var lastProvenRevision: Int64? {
-    proof?.objections(to: .base).compactMap { objection in
-      switch objection.subject {
-      case .revisions(let ranges, _), .unreadableRows(let ranges):
-        ranges.first.map { $0.lowerBound - 1 }
-      case _: nil
-      }
-    }.min()
+  /// Whether its database is proven to belong with the WAL, so that no other one is worth a guess.
+  var isTiedToLog: Bool {
+    proof?.outcome(of: .link) == .holds && proof?.entries.pieces.isEmpty == false
   }
 
-  /// Number of keys whose newest row the member's own pages have, and the result has not.
-  var droppedKeyCount: Int {
-    let objections = [.end, .dissent].flatMap { proof?.objections(to: $0) ?? [] }.filter {
-      if case .revisions = $0.subject { return $0.path == path }
-      return $0.subject == .rows(of: report.parts?.layout.database?.path ?? path)
-    }
-    // Rows of another history than a proven one are not worth a salvage.
-    let isProven = [.base, .link].allSatisfy { proof?.outcome(of: $0) == .holds }
-    if isProven, proof?.outcome(of: .dissent) == .fails { return 0 }
-    return Set(objections.flatMap(\.keys)).count
-  }
+  /// Whether that WAL also leads to the last write that any file shows.
+  var isExactToEnd: Bool { isTiedToLog && proof?.outcome(of: .end) == .holds }
 
   /// Whether both results serve the same keys with the same values.
   func hasSameKeys(as other: RepairPlan) -> Bool {
@@ -68,10 +45,11 @@ extension RepairPlan {
     return steps.contains { if case .repeatDowngrade = $0 { true } else { false } }
   }
 
-  /// Whether the plan drops the WAL because the chosen database is older than its first entry.
-  var dropsLogForOlderDatabase: Bool {
-    guard let log, let first = report.parts?.wal?.firstIndex else { return false }
-    return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }
+  /// The objections of all clauses, as losses without keys; a decision rests on these.
+  var objections: [DataLoss] {
+    Proof.Clause.allCases.flatMap { proof?.objections(to: $0) ?? [] }.map {
+      DataLoss($0.kind, $0.subject)
+    }
   }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
@@ -97,12 +75,12 @@ extension DataLoss {
   var mayBeOfOtherBucket: Bool { kind == .mayBeLost && !isOfKeys }
 
   /// Whether some page has rows that the result lacks.
-  var isOfRows: Bool { isOfKeys && !isOfEntries }
+  var isOfRows: Bool { isOfKeys && !isOfEntries && subject != .keptRows(.uncommitted) }
 
   /// Whether the history of some key may lack a change, or have a wrong one.
   var leavesGaps: Bool {
     switch subject {
-    case .bucket, .leasesOfKeys: false
+    case .bucket, .keptRows(.uncommitted): false
     case _: !isOfEntries
     }
   }

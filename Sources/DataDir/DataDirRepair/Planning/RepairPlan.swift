@@ -27,7 +27,7 @@ package struct ConsistentResult: Equatable, Sendable {
   /// Its revision; the repaired member goes on at a far higher one.
   package var revision: Int64
   /// Whether that is proven, or only likely.
-  package var grade: Proof.Grade
+  package var grade: Grade
   /// What it gives up.
   package var losses: [DataLoss]
 }
@@ -36,8 +36,6 @@ package struct ConsistentResult: Equatable, Sendable {
 package struct KeptHistory: Sendable {
   /// The part that stays.
   package let part: HistoryPart
-  /// Whether the operator has chosen it.
-  package let isAsked: Bool
   /// Whether the files show that the two differ.
   package let isProven: Bool
   /// Whether the restored database was lost, and etcd has replayed the WAL into an empty one.
@@ -112,7 +110,7 @@ package struct RepairPlan: Sendable {
   package internal(set) var goal = RepairGoal()
   /// The decision.
   package var verdict: Verdict
-  /// What is proven of the result; nil for a refusal, and for a member that nothing speaks against.
+  /// What is proven of the result; nil for a refusal, and for a sound member if nobody has asked.
   package internal(set) var proof: Proof?
   /// What that proof rests on.
   package internal(set) var basis: ProofBasis?
@@ -122,6 +120,8 @@ package struct RepairPlan: Sendable {
   package internal(set) var consistent: ConsistentResult?
   /// What became of each further path.
   package internal(set) var sources: [SourceUse] = []
+  /// The named paths that have another history; if none has as a whole, those of which a part has.
+  package internal(set) var conflictingPaths: [String] = []
   /// Its files as they were before they were read; nil if the plan was made from a report.
   var files: DirectoryState?
   /// The reports on these paths.
@@ -186,11 +186,14 @@ package struct RepairPlan: Sendable {
   package var raisesRevision: Bool { jump != nil || state != .latest && !goal.keepsRevision }
 
   /// Whether it is not proven that the result has all that the directory may hold.
-  package var losesData: Bool { proof.map { $0.grade != .whole } ?? false }
+  package var losesData: Bool { !losses.isEmpty }
 
   /// The keys that change although no entry shows the member's value to be wrong, in order.
   package var outvotedKeys: [[UInt8]] {
-    let isOwn = proof?.objections(to: .dissent).contains { $0.path == path } == true
+    let isOwn =
+      proof?.objections(to: .dissent).contains {
+        $0.path == path && $0.subject == .keptRows(.disputed)
+      } == true
     return isOwn ? losses.filter { $0.subject == .keptRows(.disputed) }.flatMap(\.keys) : []
   }
 
@@ -233,8 +236,15 @@ extension TargetReport {
   /// The first error; nil if there is none.
   var firstError: Finding? { findings.first { $0.severity == .error } }
 
+  /// Whether a finding leaves open that writes are lost.
+  ///
+  /// After a lost meta page or an earlier cut, only another source can do more than the warning.
+  package var hasSignsOfLoss: Bool {
+    findings.contains(where: \.isSignOfLoss)
+  }
+
   /// Whether a server serves everything as it is, and no finding asks for a repair.
-  var needsNoRepair: Bool {
+  package var needsNoRepair: Bool {
     isServable
       && (kind != .dataDir
         || !rootFindings.contains { $0.isRepairable || $0.problem == .memberMalformed })
@@ -252,5 +262,13 @@ extension TargetReport {
   var isServable: Bool {
     firstError == nil
       && (kind != .dataDir || relevantStart.allSatisfy { $0.severity != .error })
+  }
+}
+
+extension Finding {
+  /// Whether it may mean that the member lacks something; an alarm is part of a sound state.
+  package var isSignOfLoss: Bool {
+    severity > .notice && !has(.isAlarm) && !has(.leavesDataIntact)
+      && !isOne(of: [.metaStale, .truncatedEarlier])
   }
 }

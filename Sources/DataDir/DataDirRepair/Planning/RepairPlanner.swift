@@ -102,7 +102,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     guard kinds.contains(report.kind),
       var own = try SourceReader(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
-    let others = others + (try leftovers(of: report, beside: others, goal))
+    let (named, others) = (others, others + (try leftovers(of: report, beside: others, goal)))
     let audit = ReplayAudit(fileSystem, runner: runner, showsContents: false, progress: progress)
     let sources = try others.map { other in
       try SourceReader(other, on: fileSystem, runner: runner, progress: progress)
@@ -141,6 +141,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
         )
         input.choice = choice
       }
+      try input.related.requireNoConflict(among: named.map(\.path))
       var search = PlanSearch(input)
       plan = try search.result()
       plan.add(mending)
@@ -149,29 +150,27 @@ package struct RepairPlanner<Runner: WorkRunner> {
       plan = input.refused(reason)
     }
     (plan.goal, plan.otherReports) = (goal, others)
-    plan.sources = try zip(others, sources).map(
-      SourceUses(plan: plan, related: input.related, mending: mending).use
-    )
+    let uses = SourceUses(plan: plan, related: input.related, mending: mending)
+    plan.conflictingPaths = try uses.conflictingPaths(among: named, sources)
+    plan.sources = zip(others, sources).map(uses.use)
     plan.sources += report.digests.map { digest in
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
     return plan
   }
 
-  /// Verifies the databases that etcd ignores, in the directories that a repair gives up.
+  /// Verifies the databases that etcd ignores, in all directories of this host.
   private func leftovers(of own: TargetReport, beside others: [TargetReport], _ goal: RepairGoal)
     throws -> [TargetReport]
   {
     guard goal.goesOnAlone || !own.needsNoRepair else { return [] }
-    let members = ([own] + (goal.goesOnAlone ? others : [])).filter { $0.origin == nil }
-    let paths = members.flatMap { member -> [String] in
-      guard let parts = member.parts else { return [] }
+    let paths = ([own] + others).filter { $0.origin == nil }.compactMap(\.parts).flatMap {
+      parts -> [String] in
       let folder = parts.layout.snap?.path ?? parts.layout.path
-      let lacksWrites = member.findings.contains { $0.problem == .receivedDatabaseUnused }
-      let copies = (parts.snap?.files ?? []).filter {
-        $0.kind == .defragmentation || $0.kind == .reception && lacksWrites
-      }
-      return parts.unusedDatabases.map(\.path) + copies.map { "\(folder)/\($0.name)" }
+      return (parts.snap?.files ?? []).filter { file in
+        if case .databaseSnapshot = file.kind { return true }
+        return file.kind == .defragmentation || file.kind == .reception
+      }.map { "\(folder)/\($0.name)" }.filter { $0 != parts.layout.database?.path }
     }
     return try Set(paths).subtracting(others.map(\.path)).sorted().compactMap { path in
       do {
@@ -221,10 +220,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
   ) throws -> RepairInput {
-    var (replay, related) = (finished.take(), related)
-    if goal.goesOnAlone || related.own.report?.parts?.needsOthers == false {
-      try related.assumeTiedBackup()
-    }
+    var replay = finished.take()
     let (path, layout) = (related.own.path, related.own.layout)
     let walDirectory = layout.outerLogPath
     var last: (changes: FileChanges, report: TargetReport)?
@@ -286,6 +282,20 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
       .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
+  }
+}
+
+extension RelatedSources {
+  /// Throws if one of some paths has a conflict; only the operator can choose between two histories.
+  fileprivate func requireNoConflict(among paths: [String]) throws(RepairRefusal) {
+    for relative in relatives
+    where relative.relation.isConflict && paths.contains(relative.source.path) {
+      throw .conflict(
+        relative.rivalPath ?? own.path,
+        relative.source.path,
+        relative.relation.evidence
+      )
+    }
   }
 }
 

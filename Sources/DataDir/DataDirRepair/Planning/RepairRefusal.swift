@@ -1,7 +1,9 @@
 internal import ByteCoding
 internal import DataDirReading
 package import Findings
+package import Histories
 package import Replay
+internal import SchemaFormat
 
 /// Why a directory is not repaired.
 package enum RepairRefusal: Error, Sendable {
@@ -9,15 +11,17 @@ package enum RepairRefusal: Error, Sendable {
   case notWhole
   /// No database can be used, and the log does not make one.
   case noDatabase(ReplayError?)
-  /// The member has no usable database, and nothing tells which of several sources has its history.
-  case historyUnknown
+  /// Two of the named paths have different histories, as the evidence shows.
+  case conflict(String, String, SourceRelation.Evidence)
+  /// The member's database has another history than its WAL, as a finding shows.
+  case databaseConflicts(database: String, log: String, Finding)
   /// No page of the database tells which entries it has applied.
   case indexUnreadable
   /// No state that the cluster had is complete in the files.
   case noStateProven
   /// The member is sound, but a source that may be of its history has later writes.
   case unprovenSource(String)
-  /// A member of several would begin with a backup that may not be the one which was restored.
+  /// Nothing proves which backup was restored, and no other result is safe.
   case originUnproven
   /// The member is sound, but the named members do not have one history that a quorum can keep.
   case historiesDiffer
@@ -76,8 +80,11 @@ package enum RepairRefusal: Error, Sendable {
       "no database can be used, and the WAL lacks entries before \(index)"
     case .noDatabase(let error):
       "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
-    case .historyUnknown:
-      "no database can be used, and nothing proves which other path has this history"
+    case .conflict(let one, let other, let evidence):
+      "\(shown(one)) and \(shown(other)) have different histories: \(evidence.text)"
+    case .databaseConflicts(let database, let log, let finding):
+      "\(shown(database)) and \(shown(log)) have different histories: \(finding.problem.title)"
+        + (finding.place.revision?.key.map { ", first at revision \($0.revision.main)" } ?? "")
     case .indexUnreadable:
       "the database is damaged, and no page of it tells which entries it has applied"
     case .noStateProven: "the files prove no state complete that the cluster had"
@@ -91,6 +98,8 @@ package enum RepairRefusal: Error, Sendable {
       "the files of this member are sound, but the members do not have the same committed writes"
     case .undecided(let loss) where loss.keys.isEmpty:
       "the sources differ in old revisions of keys, and nothing proves which is right"
+    case .undecided(let loss) where !loss.isOfKeys:
+      "the sources differ in \(loss.text), and nothing proves which is right"
     case .undecided(let loss):
       "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
     case .noRightValue: "a digest has only checksums, and no file of the member has the right value"

@@ -14,7 +14,7 @@ struct Source {
   let report: TargetReport
   /// Its parts.
   let parts: DirectoryParts
-  /// What it can give to the history that is repaired.
+  /// How it is related to the history that is repaired.
   let relative: RelatedSource
 
   /// Describes a source; nil if it was not verified.
@@ -46,7 +46,7 @@ struct PeerLog {
     let isLogWrong = source.report.findings.contains { finding in
       finding.severity == .error && (finding.problem.layer == .wal || finding.has(.logEndsEarly))
     }
-    guard !isLogWrong, source.relative.use == .everything, let wal = source.parts.wal,
+    guard !isLogWrong, source.relative.mayShareLog, let wal = source.parts.wal,
       let metadata = wal.metadata,
       metadata.nodeID != own.wal?.metadata?.nodeID
     else { return nil }

@@ -17,9 +17,7 @@ struct KeptState: Sendable {
   enum Origin {
     /// The sound database at a path, or else the empty state, and entries of these sources.
     case files(RelatedSources, databasePath: String?)
-    /// The rows of a damaged database, up to their revision.
-    case rows(JoinedRows)
-    /// The newest value of each key that any page or entry has.
+    /// Single rows and entries of all sources.
     case salvage
   }
 
@@ -102,37 +100,23 @@ struct StateProposals {
   private func kept(
     _ rows: JoinedRows,
     of related: RelatedSources,
-    as state: RepairResult.State,
-    from origin: KeptState.Origin
+    as state: RepairResult.State
   ) throws -> KeptState {
     let buckets = try smallBuckets(of: related)
     return KeptState(
       state: state,
-      origin: origin,
+      origin: .salvage,
       revision: rows.compacted,
       rows: try rows.hashedRows().keeping { $0.content.key != WrittenContent.emptyKey },
       buckets: buckets
     ) { try rows.keys(buckets: buckets) }
   }
 
-  /// Proposes to go on from a revision at which the sources prove every key.
-  func provenPlan(at revision: Int64) throws -> RepairPlan {
+  /// Proposes to go on from a revision at which the rows and entries leave one value for each key.
+  func likelyPlan(at revision: Int64) throws -> RepairPlan {
     let history = try related.history()
     let rows = try JoinedRows(history, of: related, at: history.moment(atRevision: revision))
-    let compacted = related.own.compactRevision
-    let all = try JoinedRows(
-      history,
-      of: related,
-      at: history.moment(atRevision: revision),
-      compacted: compacted <= revision ? compacted : 1,
-      keeping: related.own
-    )
-    let state = try kept(
-      rows,
-      of: related,
-      as: .earlier(revision: revision, index: nil),
-      from: .rows(all)
-    )
+    let state = try kept(rows, of: related, as: .earlier(revision: revision, index: nil))
     return try plan(keeping: state, .provenKeys(revision: revision))
   }
 
@@ -154,14 +138,21 @@ struct StateProposals {
       of: related,
       at: history.moment(atRevision: history.lastRevision)
     )
-    let state = try kept(rows, of: related, as: .mixed, from: .salvage)
+    let state = try kept(rows, of: related, as: .mixed)
     return try plan(keeping: state, .salvageKeys(count: state.rows.count))
   }
 
-  /// Returns each bucket but `key` from the first database that has it whole, or else from the log.
+  /// Returns each bucket but `key` from the newest database that has it whole, or else from the log.
   private func smallBuckets(of related: RelatedSources) throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
-    let databases =
-      [related.own] + related.relatives.filter { $0.lastRevision == .max }.map(\.source)
+    let own = related.own
+    let others = try related.usable.map { ($0.source, try $0.source.revision()) }.ordered {
+      $0.1 > $1.1
+    }
+    let laterCount = try others.prefix {
+      try $1 > own.revision() && $0.consistentIndex ?? 0 > own.consistentIndex ?? .max
+    }.count
+    var databases = others.map(\.0)
+    databases.insert(own, at: laterCount)
     var buckets = rebuild?.smallBuckets.mapValues(\.byKey) ?? [:]
     for bucket in EtcdBucket.allCases where bucket != .key {
       let found = try databases.map { try $0.pairs(of: bucket) }
@@ -173,10 +164,10 @@ struct StateProposals {
     }
     guard !lost.isEmpty, databases.count > 1 else { return buckets }
     // The WAL may have changed these since the other databases.
-    let state = EarlierState(at: .end, of: try related.withoutUnproven(), trustsDatabase: false)
+    let state = EarlierState(at: .end, of: related, trustsDatabase: false)
     let later = try ifReached { try state.read(in: input.fileSystem, progress: input.progress) }
     guard let later,
-      later.index ?? 0 > databases.dropFirst().compactMap(\.consistentIndex).max() ?? 0
+      later.index ?? 0 > others.compactMap(\.0.consistentIndex).max() ?? 0
     else { return buckets }
     let replayed = try later.buckets()
     for bucket in lost { buckets[bucket] = replayed[bucket]?.byKey ?? [:] }

@@ -20,16 +20,18 @@ package struct ChangedKeys {
 
   /// Returns the keys of the result that a lost revision may have changed or deleted, in order.
   ///
-  /// - Throws: `FileError` or `ReplayError`.
+  /// - Throws: `FileError` if a source cannot be read.
   package func stale() throws -> [[UInt8]] {
-    guard case .repair = plan.verdict, let count = plan.losses.map(\.olderKeyCount).max(), count > 0
-    else { return [] }
-    var written: [[UInt8]: Revision] = [:]
-    try forEachRow { at, view, value in
-      written[value.array(view.key)] = at.isTombstone ? nil : at.revision
+    guard case .repair = plan.verdict, let proof = plan.proof, let lookup = plan.lookup else {
+      return []
     }
-    written[[]] = nil
-    return Self.sorted(written.sorted { $0.value < $1.value }.prefix(count).map(\.key))
+    var last: Int64 = 0
+    for case .revisions(let ranges) in proof.objections(to: .base).map(\.subject) {
+      last = max(last, ranges.last?.upperBound ?? 0)
+    }
+    guard last > 0 else { return [] }
+    let older = proof.servedRows().prefix { $0.sum.main <= last }
+    return Self.sorted(try lookup.keys(Set(older.map(\.content.key))).values)
   }
 
   /// Returns the keys that the old database has lost or has wrong, and the result has, in order.
@@ -56,29 +58,6 @@ package struct ChangedKeys {
       return !stored.contains { $0.isReached && $0.sum.isEqual(to: row.sum) }
     }
     return Self.sorted(try lookup.keys(Set(mended.map(\.content.key))).values)
-  }
-
-  private func forEachRow(_ body: (RevisionKey, KeyValueView, RawSpan) -> Void) throws {
-    func take(_ at: RevisionKey, _ value: RawSpan) {
-      body(at, KeyValueView(ifValid: value) ?? KeyValueView(), value)
-    }
-    switch plan.database {
-    case .rebuilt(let rebuild): try rebuild.forEachRow(take)
-    case .joined(let joined): try joined.start().reader(take)
-    case .keys(let state):
-      let keys = try state.read()
-      for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
-        let value = try keys.pair(of: key).encoded(as: .gogo)
-        take(RevisionKey(revision: key.modified), value.rawSpan)
-      }
-    case .file:
-      let view = ChangedView(base: plan.reader, changes: plan.changes)
-      guard let path = plan.report.parts?.layout.database?.path, try view.exists(path) else {
-        return
-      }
-      try SourceReader(try DataDirLayout(path, on: view), on: view, progress: SilentProgress())
-        .forEachRow { row, view, value in body(row.sum.at, view, value) }
-    }
   }
 
   private static func sorted(_ keys: some Sequence<[UInt8]>) -> [[UInt8]] {

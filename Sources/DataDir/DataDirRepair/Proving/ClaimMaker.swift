@@ -19,7 +19,7 @@ struct ClaimMaker {
   let pool: SourcePool
   /// Verifies a database that is no named source.
   let open: (_ path: String) throws -> SourceReader?
-  /// Whether the operator names only backups that the WAL continues, as `--keep wal` says.
+  /// Whether the operator names only the backup that the WAL continues, as `--keep wal` says.
   var isVouchedFor = false
   /// The member's database before its last commit; nil if that is not proposed.
   var older: SourceReader?
@@ -91,10 +91,7 @@ struct ClaimMaker {
       facts.database?.noteLostWrites(beside: wal)
       claim.base = .database(facts)
     }
-    if case .database(var facts) = claim.base, plan.restoresAgain {
-      if facts.database?.contradiction == .databaseUnrestored {
-        facts.database?.contradiction = nil
-      }
+    if case .database(let facts) = claim.base, plan.restoresAgain {
       (claim.base, claim.start.index) = (
         .restored(facts, isVouchedFor: isVouchedFor), promise.consistentIndex
       )
@@ -122,9 +119,6 @@ struct ClaimMaker {
         to: try path.flatMap { try source(at: $0, in: related) },
         into: &claim
       )
-    case .rows(let rows):
-      claim.base = .database(try pool.facts(of: own))
-      (claim.start.rows, claim.start.compaction) = (try rows.hashedRows(), rows.compacted)
     case .salvage: claim.base = .salvage
     }
   }

@@ -4,13 +4,14 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import ProofReading
 internal import RepairProof
 internal import SchemaFormat
 
-/// Turns the objections of a proof into losses that people can read.
+/// Turns the objections of a proof, and the `Difference` to the sources, into losses for people.
 ///
-/// It finds the keys of the hashes, joins objections about one thing, and adds what can be inferred
-/// from them. It takes none away, so a result is whole exactly if the list is empty.
+/// It finds the keys of the hashes, and joins what is about one thing. It takes no objection away,
+/// so a result is whole exactly if the list is empty.
 struct LossList {
   private let proof: Proof
   private let claim: Claim
@@ -23,16 +24,16 @@ struct LossList {
   static func losses(by proof: Proof, of claim: Claim, in pool: SourcePool) throws -> [DataLoss] {
     guard proof.grade != .whole else { return [] }
     let list = LossList(proof: proof, claim: claim, pool: pool)
-    let found = Proof.Clause.allCases.flatMap { clause in
-      proof.objections(to: clause).compactMap { list.worded($0, isOfEnd: clause == .end) }
-    }
+    let found = Difference(of: claim, by: proof, in: try pool.all()).losses(by: proof).map(
+      list.worded
+    )
     let losses = try list.named(try list.withRangeDeletions(Self.joined(found)))
-    let all = try losses.map(list.withAuthOff) + list.keysWithoutLease(after: losses)
+    let all = try list.withAuthOff(losses) + list.keysWithoutLease(after: losses)
     return DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
   }
 
   /// The marks of a source that may be of another history are told as one doubt.
-  private func worded(_ objection: Objection, isOfEnd: Bool) -> Objection? {
+  private func worded(_ objection: HashedLoss) -> HashedLoss {
     var worded = objection
     // Only the findings have the names of users and roles that do not decode.
     if case .bucket(let bucket) = objection.subject, bucket == .authUsers || bucket == .authRoles {
@@ -44,7 +45,8 @@ struct LossList {
       let isForeign = related.own.damage.hasOtherHistory || related.own.damage.skippedRestore != nil
       worded.subject = isForeign ? .otherHistory(path) : .rows(of: related.own.path)
     }
-    guard isOfEnd, let path = objection.path, !related.logs.contains(where: { $0.path == path })
+    let shown = [related.own] + related.relatives.filter(\.relation.sharesLog).map(\.source)
+    guard let path = objection.markedPath, !shown.contains(where: { $0.path == path })
     else { return worded }
     let isSegment = related.own.layout.wal.map { path.hasPrefix($0.path + "/") } ?? false
     if isSegment, case .entries(let range) = objection.subject,
@@ -53,18 +55,19 @@ struct LossList {
       worded.subject = .cutEntries(range, path: path)
       return worded
     }
-    if case .bucket = objection.subject { return isSegment ? worded : nil }
+
     (worded.kind, worded.subject) = (.mayBeLost, .unusedSource(path))
     return worded
   }
 
-  private static func joined(_ objections: [Objection]) -> [Objection] {
+  private static func joined(_ objections: [HashedLoss]) -> [HashedLoss] {
     objections.reduce(into: []) { all, next in
       for position in all.indices where all[position].kind == next.kind {
         guard let subject = all[position].subject.joined(with: next.subject) else { continue }
         all[position].subject = subject
         all[position].keys.formUnion(next.keys)
         all[position].names += next.names
+        all[position].changes += next.changes
         return
       }
       all.append(next)
@@ -72,11 +75,11 @@ struct LossList {
   }
 
   /// Adds the keys in the ranges that lost entries delete; the facts have only hashes of keys.
-  private func withRangeDeletions(_ objections: [Objection]) throws -> [Objection] {
+  private func withRangeDeletions(_ objections: [HashedLoss]) throws -> [HashedLoss] {
     try objections.map { objection in
       var indexes: ClosedRange<UInt64>
       switch (objection.subject, claim.result.state) {
-      case (.entries(let range), _): indexes = range
+      case (.entries(let range), _) where objection.kind == .lost: indexes = range
       case (.otherHistory, _) where claim.setsLogAside: indexes = 0 ... .max
       case (.revisions, .earlier(_, let index)): indexes = (index ?? claim.start.index) + 1 ... .max
       case (_, _): return objection
@@ -99,8 +102,8 @@ struct LossList {
     }
   }
 
-  private func named(_ objections: [Objection]) throws -> [DataLoss] {
-    let hashes = Set(objections.flatMap(\.keys))
+  private func named(_ objections: [HashedLoss]) throws -> [DataLoss] {
+    let hashes = Set(objections.flatMap(\.allKeys))
     var names = try SourceLookup(related).keys(hashes)
     let named = [related.own.path] + related.relatives.map(\.source.path)
     for source in try pool.all() where names.count < hashes.count && !named.contains(source.path) {
@@ -113,26 +116,43 @@ struct LossList {
         }
       }
     }
-    return objections.map {
-      DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] } + $0.names)
+    let (served, logs) = (
+      Set(proof.servedRows().map(\.content.key)), try related.logs.map { try $0.log() }
+    )
+    // A range deletion does not name the keys whose changes it replaces.
+    func isDeleted(_ change: Difference.Change) -> Bool {
+      guard !served.contains(change.key), let key = names[change.key] else { return false }
+      return switch change.place {
+      case .row(let revision):
+        revision <= proof.lastRevision && logs.contains { $0.deletesRange(with: key, after: 0) }
+      case .entry(let index): logs.contains { $0.deletesRange(with: key, after: index) }
+      }
+    }
+    return objections.map { loss in
+      let isOfOtherHistory = if case .otherHistory = loss.subject { true } else { false }
+      let keys = loss.keys.union(
+        loss.changes.filter { isOfOtherHistory || !isDeleted($0) }.map(\.key)
+      )
+      return DataLoss(loss.kind, loss.subject, keys: keys.compactMap { names[$0] } + loss.names)
     }
   }
 
   /// A result without auth is worse than a doubt if the WAL shows that auth was on.
-  private func withAuthOff(_ loss: DataLoss) throws -> DataLoss {
+  private func withAuthOff(_ losses: [DataLoss]) throws -> [DataLoss] {
     let setting = claim.result.buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)]
-    guard loss == DataLoss(.mayBeLost, .bucket(.auth)), setting != [1],
-      claim.result.state != .latest || proof.grade == .unproven,
+    let doubt = DataLoss(.mayBeLost, .bucket(.auth))
+    guard losses.contains(where: { $0 == doubt || $0.subject == .anything }), setting != [1],
       try related.own.report?.parts?.wal?.lastAuthSwitch
         ?? (related.own.log().firstLoginIndex != nil),
       try !related.own.pairs(of: .auth).isWhole
-    else { return loss }
-    return DataLoss(.lost, .bucket(.auth))
+    else { return losses }
+    return losses.filter { $0.subject != doubt.subject } + [DataLoss(.lost, .bucket(.auth))]
   }
 
   /// Returns the keys whose lease is missing in the result, or is a placeholder.
   private func keysWithoutLease(after losses: [DataLoss]) throws -> [DataLoss] {
-    guard losses.contains(where: { $0.subject == .bucket(.lease) }) else { return [] }
+    guard losses.contains(where: { $0.subject == .bucket(.lease) || $0.subject == .anything })
+    else { return [] }
     let stored = (claim.result.buckets[.lease] ?? [:]).values.compactMap { Lease(ifValid: $0) }
     let granted = try related.logs.flatMap { try $0.log().grants }.filter {
       claim.result.state == .latest && $0.index > claim.result.consistentIndex
@@ -151,8 +171,7 @@ extension DataLoss.Subject {
   /// Returns what two subjects are about together; nil if they are about different things.
   fileprivate func joined(with other: Self) -> Self? {
     switch (self, other) {
-    case (.revisions(let own, let count), .revisions(let more, let otherCount)):
-      .revisions((own + more).merged(), olderKeyCount: max(count, otherCount))
+    case (.revisions(let own), .revisions(let more)): .revisions((own + more).merged())
     case (.unreadableRows(let own), .unreadableRows(let more)):
       .unreadableRows((own + more).merged())
     case (.entries(let own), .entries(let more)) where own.overlaps(more):

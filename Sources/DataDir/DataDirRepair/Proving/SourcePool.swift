@@ -43,11 +43,11 @@ final class SourcePool {
   func all() throws -> [SourceFacts] {
     if let known { return known }
     var found = try readers.map(read)
-    for source in readers where isDiscarded(source) && source.report?.origin?.isConnected != false {
+    for source in readers where source.report?.origin?.isConnected != false {
       let folder = source.layout.wal?.path ?? source.path
       for name in source.report?.parts?.wal?.strayNames ?? [] {
         var facts = try segment(at: folder + "/" + name)
-        (facts.isOwn, facts.isDiscarded) = (source === related.own, true)
+        facts.isOwn = source === related.own
         facts.configurations = source.report?.parts.map { [$0.members] } ?? []
         facts.memberID = source.report?.parts?.wal?.metadata?.nodeID
         found.append(facts)
@@ -62,23 +62,6 @@ final class SourcePool {
     }
     known = found
     return found
-  }
-
-  /// Returns the sources that take nothing from a member which stays as it is: those that seem to be
-  /// of another history, and segments that etcd has set aside.
-  func pathsBesideSoundMember() throws -> [String] {
-    let logged = try related.relatives.filter { try $0.hasOnlyWrites(of: related.own) }
-    return try related.foreignPaths.filter { !logged.map(\.source.path).contains($0) }
-      + all().filter { $0.isOwn && $0.database == nil }.map(\.path)
-      .filter { $0 != related.own.path }
-  }
-
-  /// Returns a source that has rows of the member and later ones, which the operator may want.
-  func pathOfLaterRows(than revision: Int64) throws -> String? {
-    try related.relatives.first { relative in
-      guard case .rows = relative.use else { return false }
-      return try relative.mayGoOn(after: revision, of: related.own)
-    }?.source.path
   }
 
   /// Returns the facts of a source, which may be another view of one that is named.
@@ -106,8 +89,6 @@ final class SourcePool {
     var facts = try SourceFacts(source)
     let own = related.own
     facts.isOwn = source.path == own.path || isIn(own, source)
-    facts.isDiscarded =
-      isDiscarded(source) || readers.contains { isIn($0, source) && isDiscarded($0) }
     if isIn(own, source),
       case .defragmentation = SnapName(String(source.path.split(separator: "/").last ?? ""))
     {
@@ -115,8 +96,9 @@ final class SourcePool {
     }
     guard source === own else { return facts }
     // The WAL of a wiped member is new, and says nothing about the entries that it had confirmed.
-    if related.wasWiped, facts.log?.writes.isEmpty == true {
-      (facts.log, facts.configurations) = (nil, [])
+    if related.wasWiped {
+      facts.log?.end = .cut
+      facts.log?.vote = nil
     }
     return facts
   }
@@ -137,28 +119,9 @@ final class SourcePool {
     directory.layout.snap.map { source.path.hasPrefix($0.path + "/") } ?? false
   }
 
-  /// Whether it is the member, or another member whose files are given up as this one goes on alone.
-  private func isDiscarded(_ source: SourceReader) -> Bool {
-    guard source.path != related.own.path else { return true }
-    guard let parts = related.own.report?.parts, goal.goesOnAlone || !parts.needsOthers,
-      let id = source.report?.facts.memberID.flatMap({ parseHexID($0) })
-    else { return false }
-    // A member that was founded anew has another id, and the same peer URL.
-    let urls = goal.goesOnAlone ? source.report?.parts?.owner?.peerURLs ?? [] : []
-    return parts.members.count > 1
-      && parts.members.contains { member in
-        member.id == id && id != parts.wal?.metadata?.nodeID
-          || (member.peerURLs ?? []).contains(where: urls.contains)
-      }
-  }
 }
 
 extension RelatedSources {
-  /// The sources that seem to be of another history.
-  var foreignPaths: [String] {
-    relatives.filter { $0.use != .everything && [.forked, .unrelated].contains($0.relation.kind) }
-      .map(\.source.path)
-  }
 
   /// Whether the other members show that this one has served before it got an empty directory.
   var wasWiped: Bool {

@@ -8,6 +8,7 @@ package import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import ProofReading
 internal import RepairProof
 internal import Replay
 internal import SchemaFormat
@@ -282,26 +283,15 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       consistentIndex: promise.consistentIndex,
       lastIndex: promise.lastIndex
     )
-    (result.state, result.newLog, result.compaction) = (
-      plan.state, plan.log?.state, files.compactRevision
-    )
-    result.rows = try rowSums(of: written)
-    for bucket in EtcdBucket.allCases where bucket != .key {
-      result.buckets[bucket] = try files.pairs(of: bucket).pairs
-    }
+    (result.state, result.newLog) = (plan.state, plan.log?.state)
+    try result.read(files, on: fileSystem, progress: progress)
     if plan.log != nil { result.entries = try files.log().entries }
-    guard let objection = proof.objections(toWritten: result).first else { return }
+    let accepted = proof.objections(to: .result)
+    guard
+      let objection = proof.objections(toWritten: result).first(where: { !accepted.contains($0) })
+    else { return }
     let loss = DataLoss(objection.kind, objection.subject)
     throw RepairError.unverified(path: written.path, reason: "it loses \(loss.clause)")
-  }
-
-  /// Returns the checksums of the written rows, and reads them unless the check has kept them.
-  private func rowSums(of written: TargetReport) throws(FileError) -> [RowSum] {
-    guard let parts = written.parts, let part = parts.layout.database else { return [] }
-    if parts.rowSums.count == parts.backend?.rowCount { return parts.rowSums }
-    guard try fileSystem.exists(part.path) else { return [] }
-    var reader = RowReader(try DatabaseFile(try fileSystem.open(part.path), name: part.name))
-    return try reader.sums(runner, progress: progress)
   }
 
   /// Throws unless the result is what the plan promised.

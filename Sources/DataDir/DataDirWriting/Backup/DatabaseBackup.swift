@@ -64,6 +64,7 @@ package struct DatabaseBackup<Runner: WorkRunner> {
     try file.complete { path in
       let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
       try report.requireNoError(in: path, besides: source.report.findings.map(\.problem))
+      try log.holdToProof(report)
       summary.keptErrors += report.findings.filter { $0.severity == .error }.map(\.problem.title)
       summary.revision = report.facts.revision ?? summary.revision
     }

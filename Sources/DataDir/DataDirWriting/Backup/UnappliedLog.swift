@@ -12,6 +12,9 @@ package struct UnappliedLog {
   private let source: CheckedDatabase
   private let fileSystem: any WritableFileSystem
   private let continuation: DatabaseContinuation
+  private let progress: any ProgressSink
+  /// The proof that the result is whole; nil if nothing says so, or a single file is only copied.
+  private var proof: CopyProof?
   /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
   package private(set) var missing: [String] = []
 
@@ -24,7 +27,7 @@ package struct UnappliedLog {
     on fileSystem: any WritableFileSystem,
     progress: any ProgressSink
   ) throws {
-    (self.source, self.fileSystem) = (source, fileSystem)
+    (self.source, self.fileSystem, self.progress) = (source, fileSystem, progress)
     continuation = try DatabaseContinuation(
       source.layout,
       after: source.facts.consistentIndex ?? 0,
@@ -44,7 +47,16 @@ package struct UnappliedLog {
       let own = try SourceReader(source.report, on: fileSystem, progress: progress)
     else { return }
     let last = continuation.entries?.upperBound ?? continuation.consistentIndex
-    missing += [try CopyProof(of: own, through: last, in: [own]).doubt()].compactMap { $0 }
+    let proof = try CopyProof(of: own, through: last, in: [own], isDatabase: true)
+    if let doubt = proof.doubt() { missing.append(doubt) } else { self.proof = proof }
+  }
+
+  /// Throws unless a written database has what the proof expects.
+  func holdToProof(_ written: TargetReport) throws {
+    guard let proof, let files = try SourceReader(written, on: fileSystem, progress: progress),
+      let fault = try proof.fault(in: files, on: fileSystem, progress: progress)
+    else { return }
+    throw RestoreError.unverified(path: written.path, reason: fault)
   }
 
   /// Entries that the result holds although the member did not know that they were committed.

@@ -197,6 +197,7 @@ package struct MemberRestore<Runner: WorkRunner> {
     let result = try Verifier(fileSystem, runner: runner, progress: progress)
       .verify(path, walDirectory: walDirectory)
     try result.requireNoError(in: path, besides: source.acceptedProblems)
+    try log.holdToProof(result)
     guard result.facts.revision == revision else {
       throw RestoreError.unverified(path: path, reason: "its revision is not \(revision)")
     }

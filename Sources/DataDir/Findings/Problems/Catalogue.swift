@@ -74,6 +74,7 @@ extension Problem {
     .changeNumbers,
     .missingRevisions,
     .compactionRest,
+    .valueZeroed,
     .compactionMark,
     .compactionBeyondRows,
     .compactionOrder,

@@ -89,6 +89,19 @@ extension Problem {
     evidence: .stage(60, loses: .history, reliesOn: .content),
     redacts: .details
   )
+  /// M2: a block of the file inside a value has only zeros.
+  package static let valueZeroed = Problem(
+    "mvcc.zeros-in-value",
+    "M2",
+    "a value has a whole page of zeros",
+    .warning,
+    .mvcc,
+    consequence: "unless a client has written them, the disk has lost a block, and etcd serves the "
+      + "zeros; compare the key with a backup or another member",
+    references: [],
+    evidence: .stage(60, reliesOn: .content),
+    redacts: .key
+  )
   /// M7: a compaction mark does not decode.
   package static let compactionMark = Problem(
     "mvcc.compaction-mark-malformed",

@@ -22,6 +22,8 @@ package struct ReportForm {
   package var planLines: [String] = []
   /// Whether that plan has several options.
   package var hasChoice = false
+  /// Whether these keep different histories, so that none is recommended.
+  package var hasConflict = false
 
   /// Creates a form; plain text of 100 columns unless told otherwise.
   package init(

@@ -25,8 +25,8 @@ package struct DataLoss: Equatable, Sendable {
     case entriesAfter(UInt64)
     /// Writes that only members have whose logs are not at hand; with their names.
     case writesOfOthers([String])
-    /// Revisions of which changes are missing; so many keys were last written before their end.
-    case revisions([ClosedRange<Int64>], olderKeyCount: Int)
+    /// Revisions of which changes are missing.
+    case revisions([ClosedRange<Int64>])
     /// Rows that lay in pages which cannot be read; a range ends at `.max` if no row follows.
     case unreadableRows([ClosedRange<Int64>])
     /// Rows that the database at a path has.
@@ -49,8 +49,8 @@ package struct DataLoss: Equatable, Sendable {
     case unprovenSource(String)
     /// Later writes at a path that may be of this history, and is not used.
     case unusedSource(String)
-    /// All keys, because each has its newest value that can be read, whatever the others have.
-    case mixedTimes
+    /// Any key, lease, user or role, because nothing shows what the result should have.
+    case anything
     /// What a truncated WAL had after an entry, before etcd went on from there.
     case truncatedWrites(after: UInt64)
     /// Those of some entries that the database lacks, and that etcd seems to have skipped.
@@ -67,12 +67,6 @@ package struct DataLoss: Equatable, Sendable {
 
   /// Why a row that is kept may be wrong.
   package enum Doubt: String, CaseIterable, Sendable {
-    /// Only a free page has it.
-    case freePage = "free-page"
-    /// Only a source from before the last compaction has it, so it may have been deleted since.
-    case olderSource = "older-source"
-    /// The log has its value, but does not prove its revision.
-    case inferred
     /// Its page is damaged, or its value has a sector of zeros.
     case damagedPage = "damaged-page"
     /// The log, or the other rows of its key, contradict it.
@@ -114,24 +108,11 @@ package struct DataLoss: Equatable, Sendable {
       .cutEntries:
       true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
-      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory,
+      .unprovenSource, .anything, .unloggedRows, .history, .backup, .told, .otherHistory,
       .leasesOfKeys:
       false
     }
   }
-
-  /// Whether it may concern further keys than it names, because no file shows them.
-  package var mayConcernMore: Bool {
-    switch subject {
-    case .entries: kind == .lost
-    case .bucket: kind == .mayBeLost
-    case .cutEntries, .revisions, .unreadableRows: true
-    case _: false
-    }
-  }
-
-  /// Whether no file proves any key to be complete.
-  package var isOfAnyKey: Bool { subject == .unreadableRows([2 ... .max]) }
 
   /// Whether a source shows that it happens.
   package var isCertain: Bool { kind == .lost || kind == .changed }
@@ -144,36 +125,6 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
-  /// Number of keys that were last written before a lost revision, which may have changed them.
-  package var olderKeyCount: Int { if case .revisions(_, let count) = subject { count } else { 0 } }
-
-  /// About how many writes it concerns.
-  private var size: Double {
-    switch subject {
-    case .entries(let range), .cutEntries(let range, _):
-      Double(range.upperBound - range.lowerBound) + 1
-    case .revisions(let ranges, _):
-      ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
-    case .database, .mixedTimes: .infinity
-    // Already counted in the loss of the lease bucket.
-    case .leasesOfKeys: 0
-    case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows,
-      .bucket, .passwords,
-      .v2Keys, .unprovenSource, .unusedSource, .truncatedWrites, .skippedEntries, .unloggedRows,
-      .history, .backup,
-      .told,
-      .otherHistory:
-      Double(max(keys.count, 1))
-    }
-  }
-
-  /// Returns about how many writes some losses concern: for certain, and perhaps.
-  package static func sizes(of losses: [DataLoss]) -> (certain: Double, possible: Double) {
-    losses.reduce(into: (0, 0)) { sum, loss in
-      let isCertain = loss.isCertain || loss.size == .infinity
-      if isCertain { sum.0 += loss.size } else { sum.1 += loss.size }
-    }
-  }
 }
 
 extension DataLoss {
@@ -204,14 +155,9 @@ extension DataLoss {
     case .entriesAfter(let index):
       "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
-    case .revisions(let ranges, let count):
-      "the changes of \(Self.text(ranges))"
-        + (count == 0
-          ? ""
-          : ": keys that they created are missing, and they may have changed any of "
-            + countedGrouped(count, "older key"))
-    case .unreadableRows([2 ... .max]):
-      "any key, or any change of one: no file proves that the rows are complete"
+    case .revisions(let ranges) where keys.isEmpty && ranges.last?.upperBound != .max:
+      "the changes of \(Self.text(ranges)): keys may be missing or out of date"
+    case .revisions(let ranges): "the changes of \(Self.text(ranges))"
     case .unreadableRows(let ranges):
       "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone: "
         + "keys may be missing or out of date"
@@ -245,7 +191,7 @@ extension DataLoss {
     case .unprovenSource(let path):
       "what comes from \(shown(path)): nothing proves that it is of this history"
     case .unusedSource(let path): "later writes that \(shown(path)) has, if it is of this history"
-    case .mixedTimes: "all keys: each has its newest readable value, and some may be missing"
+    case .anything: "any key, lease, user or role: no file proves that the result has them all"
     case .skippedEntries(let range):
       "the writes among \(Self.text(ofEntries: range)) that the database lacks: etcd seems to have "
         + "skipped them without an answer, but no `.broken` file proves that"
@@ -281,10 +227,6 @@ extension DataLoss.Doubt {
   /// The doubt as it follows "rows".
   fileprivate var text: String {
     switch self {
-    case .freePage: "that only free pages have"
-    case .olderSource: "that only an older database has, and that may have been deleted since"
-    case .inferred:
-      "whose values the WAL has, without proof that etcd stored them at these revisions"
     case .damagedPage: "that damage has touched"
     case .contradicted: "that the WAL or their other versions contradict"
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
@@ -297,6 +239,11 @@ extension DataLoss.Doubt {
 }
 
 extension [DataLoss] {
+  /// The keys that a file has and the result does not serve; those that are only doubted are kept.
+  package var unservedKeys: Set<[UInt8]> {
+    Set(filter { $0.isOfKeys && $0.kind != .doubtful }.flatMap(\.keys))
+  }
+
   /// The same for people to read: one loss for all small buckets of which nothing is known.
   package var condensed: [DataLoss] {
     let nouns: [(bucket: EtcdBucket, noun: String)] = [
@@ -305,6 +252,9 @@ extension [DataLoss] {
     ]
     let found = nouns.map { (loss: DataLoss(.mayBeLost, .bucket($0)), noun: $1) }
       .filter { contains($0.loss) }
+    if contains(where: { $0.subject == .anything }) {
+      return filter { loss in !found.contains { $0.loss == loss } }
+    }
     guard found.count > 1 else { return self }
     let all = DataLoss(.mayBeLost, .told("changes of " + listed(found.map(\.noun))))
     return compactMap { loss in

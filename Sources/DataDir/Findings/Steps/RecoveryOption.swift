@@ -2,19 +2,10 @@ internal import ByteCoding
 
 /// One way to a serving cluster: what it loses, and every command.
 package struct RecoveryOption: Equatable, Sendable {
-  /// What is proven of the state that the cluster serves afterwards.
-  package enum Grade: Equatable, Sendable {
-    /// Nothing is lost.
-    case whole
-    /// It is the state that the cluster had at a revision; later writes may be lost.
-    case earlier(revision: Int64)
-    /// Neither.
-    case unproven
-  }
 
   /// What it does, as a clause in the imperative.
   package var title: String
-  /// What is proven of its result; nil if it only prepares, or leads to another plan.
+  /// What is proven of its result; nil if it only prepares, or no proof can be made from here.
   package var grade: Grade?
   /// Whether clients with a cache see no mixed times, and no revision that goes back.
   package var suitsKubernetes: Bool
@@ -31,7 +22,8 @@ package struct RecoveryOption: Equatable, Sendable {
     self.title = title
     self.grade = grade
     self.steps = steps
-    suitsKubernetes = grade == .whole || raisesRevision
+    let isWhole = grade.map { $0.kind == .whole } ?? steps.allSatisfy(\.losses.isEmpty)
+    suitsKubernetes = isWhole || raisesRevision
   }
 
   /// What its steps lose, each loss once.
@@ -88,8 +80,8 @@ package struct RecoveryOption: Equatable, Sendable {
 
   func writeFields(to writer: inout JSONWriter) {
     writer.field("title", title)
-    writer.field("grade", grade?.word)
-    if case .earlier(let revision) = grade { writer.field("revision", revision) }
+    writer.field("grade", grade?.kind.rawValue)
+    if let revision = grade?.revision { writer.field("revision", revision) }
     writer.field("suitsKubernetes", suitsKubernetes)
     writer.strings("loses", losses.map { $0.clause + $0.keyNote })
     writer.objects("steps", steps) { writer, step in
@@ -99,20 +91,5 @@ package struct RecoveryOption: Equatable, Sendable {
       writer.field("directory", step.directory)
       writer.field("loses", step.lossText)
     }
-  }
-}
-
-extension RecoveryOption.Grade {
-  fileprivate var word: String {
-    switch self {
-    case .whole: "whole"
-    case .earlier: "earlier"
-    case .unproven: "unproven"
-    }
-  }
-
-  /// The grade as a heading has it.
-  package var text: String {
-    if case .earlier(let revision) = self { "\(word), revision \(revision)" } else { word }
   }
 }

@@ -13,11 +13,10 @@ extension HashedLog {
   var packedEvents: [UInt8] {
     var packer = Packer()
     packer.flags(hasV2Writes)
-    let numbers = [
-      repairIndex, firstRefusalIndex, firstLoginIndex, firstAuthRevision?.index,
-      firstAuthRevision?.revision,
-    ]
-    for number in numbers { packer.number(number ?? 0) }
+    // The format has two more numbers, which no reader needs.
+    for number in [repairIndex, firstRefusalIndex, firstLoginIndex, 0, 0] {
+      packer.number(number ?? 0)
+    }
     packer.count(alarms.count)
     for alarm in alarms {
       for number in [alarm.index, alarm.term] { packer.number(number) }
@@ -42,9 +41,9 @@ extension HashedLog {
     var bytes = PackedBytes(packed)
     hasV2Writes = try bytes.flags()[0]
     let (repair, refusal, login) = (try bytes.number(), try bytes.number(), try bytes.number())
-    let auth = (index: try bytes.number(), revision: try bytes.number())
+    _ = (try bytes.number(), try bytes.number())
     (repairIndex, firstRefusalIndex) = (repair == 0 ? nil : repair, refusal)
-    (firstLoginIndex, firstAuthRevision) = (login == 0 ? nil : login, auth.index == 0 ? nil : auth)
+    firstLoginIndex = login == 0 ? nil : login
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 3)) {
       let (index, term) = (try bytes.number(), try bytes.number())
       alarms.append((index, term, try bytes.flags()[0], nil))

@@ -48,7 +48,7 @@ package struct KnownHistory: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ related: RelatedSources) throws {
-    let sources = try related.sources()
+    let sources = related.sources()
     let log = try KnownLog(related.logs, sources, overwritten: related.firstOverwrittenIndex())
     (self.log, rows) = (log, try KnownRows(sources, log))
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
@@ -103,7 +103,7 @@ package struct KnownHistory: Sendable {
     if !log.isRestored, log.runs.first?.contains(1...(log.writes.first?.index ?? 1)) == true {
       narrow(after: 0, from: 1, to: 1)
     }
-    for source in rows.sources where source.lastRevision == .max {
+    for source in rows.sources {
       guard let index = source.appliedIndex else { continue }
       let (database, isMixed) = (source.reader, source.reader.damage.isMixed)
       let first = isMixed ? database.compactRevision : try database.revision()

@@ -56,7 +56,7 @@ package struct KnownRows: Sendable {
     var list: [Copy] = []
     list.reserveLargeCapacity(all.reduce(0) { $0 + $1.count })
     for (number, source) in sources.enumerated() {
-      let last = min(source.lastRevision, Self.revisionBound)
+      let last = Self.revisionBound
       let end = min(last, try source.reader.revision())
       let hasLostWrites = source.reader.damage.isMixed || source.reader.damage.mayBeUnwritten
       let firstLogged = hasLostWrites ? Ties.firstLogged(of: all[number], log.writes)?.main : nil
@@ -90,7 +90,7 @@ package struct KnownRows: Sendable {
     func rank(_ copy: Copy) -> (Int, Int) {
       let same = rivals.filter { $0.isSound && row($0).sum.isEqual(to: row(copy).sum) }
       let votes = same.map { other in
-        let isSealed = row(other).sum.main <= sources[Int(other.source)].lastSealedRevision
+        let isSealed = sources[Int(other.source)].reader.isSealed
         return !row(other).isReached ? 1 : isSealed ? 4 : 2
       }
       return (copy.isSound ? copy.isLogged ? 2 : 1 : 0, votes.reduce(0, +))
@@ -110,16 +110,9 @@ package struct KnownRows: Sendable {
     var spans: [RowSpan] = []
     for (source, rows) in zip(sources, found) where source.hasAllKeys {
       let end = Revision(main: try source.reader.revision(), sub: .max)
-      let last = Revision(main: source.lastRevision, sub: .max)
-      /// A compaction after a fork belongs to another history.
       func clipped(_ span: RowSpan) -> RowSpan? {
-        let high = min(
-          span.range.upperBound == HashedRows.end ? end : span.range.upperBound,
-          last
-        )
-        guard span.range.lowerBound < high, span.compacted <= source.lastRevision else {
-          return nil
-        }
+        let high = span.range.upperBound == HashedRows.end ? end : span.range.upperBound
+        guard span.range.lowerBound < high else { return nil }
         return RowSpan(span.range.lowerBound...high, compacted: span.compacted)
       }
       spans += rows.spans.compactMap(clipped)

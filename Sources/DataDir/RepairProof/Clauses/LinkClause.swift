@@ -20,22 +20,19 @@ struct LinkClause {
     }
     let path = base.isOwn ? database.path : base.path
     guard isOfMember, continuesBase(base, database) else { return doubts(about: path) }
-    guard baseHolds else {
-      // It may be from before the restore that began the WAL.
-      let isRestored = pool.own.log?.restoreIndex != nil
-      return isRestored && lacks(pool.run.writes, upTo: start.index, database)
-        ? doubts(about: path) : nil
-    }
+    guard baseHolds else { return nil }
     // Two backups with the same rows may differ in the other buckets.
     if case .restored(_, let isVouchedFor) = pool.claim.base {
       let unconfirmed = isVouchedFor ? [] : pool.own.database?.damagedBuckets ?? []
-      return Settings.buckets.filter(unconfirmed.contains).map { Objection(.mayBeLost, $0) }
+      return Settings.buckets.filter(unconfirmed.contains).map {
+        Objection(.mayBeLost, .bucket($0))
+      }
     }
     guard !hasLaterRow else { return doubts(about: path) }
-    let missing = pool.overlap.idlers.filter { $0.isExplained == false }
-    guard let first = missing.last?.index else { return [] }
-    let keys = pool.served.lacking(pool.run.writes)
-    return [Objection(.lost, .entries(first...start.index), keys: keys)] + doubts(about: path)
+    guard let first = pool.overlap.idlers.last(where: { $0.isExplained == false })?.index else {
+      return []
+    }
+    return [Objection(.lost, .entries(first...start.index))] + doubts(about: path)
   }
 
   /// Whether some writes have a put up to an entry, and no page has the row of any of them.
@@ -80,7 +77,10 @@ struct LinkClause {
         && (isVouchedFor || isConfirmedByMember)
     }
     guard !isStranger(database, in: base) else { return false }
-    guard !pool.run.pieces.isEmpty else { return true }
+    // A database is not that of the WAL beside it if it is older than a snapshot there, since etcd
+    // commits before it takes one.
+    let isCurrent = base.snapshotIndex <= start.index
+    guard !pool.run.pieces.isEmpty else { return isCurrent }
     if let term = database.term, pool.run.entry(at: start.index)?.term ?? term != term {
       return false
     }
@@ -92,13 +92,13 @@ struct LinkClause {
     guard !crossesRepair else { return isConfirmedByMember }
     // A database belongs with the WAL beside it, and so with every log that shares an entry.
     let isBeside = pool.run.pieces.contains { $0.log.path == base.log?.path }
-    // It does not if it is older than a snapshot there, since etcd commits before it takes one.
-    if isBeside || pool.sharesEntry(base.log) || base.isOwn && pool.isOfHistory(pool.own),
-      base.snapshotIndex <= start.index
-    {
+
+    let isLeftover = base.isOwn && base.path != pool.own.path && pool.isOfHistory(pool.own)
+    if isCurrent, isBeside || pool.sharesEntry(base.log) || isLeftover {
       return true
     }
-    return start.index > pool.repairedIndex && (overlaps(database) || isConfirmedByMember)
+    return start.index > pool.repairedIndex
+      && (overlaps(database) || isConfirmedByMember || isConfirmedBesideRun)
   }
 
   /// Whether the run has written the newest row of the base, and no write around those rows is
@@ -121,25 +121,27 @@ struct LinkClause {
     }
   }
 
-  /// Whether the member's own tree has a row of the base, and the revisions that the run makes of it.
-  private var isConfirmedByMember: Bool {
-    guard let own = pool.own.database, own.contradiction == nil,
-      pool.claim.base.source?.path != pool.own.path
+  private var isConfirmedByMember: Bool { isConfirmed(by: pool.own) }
+
+  private var isConfirmedBesideRun: Bool {
+    pool.sources.contains { source in pool.sharesEntry(source.log) && isConfirmed(by: source) }
+  }
+
+  /// Whether the tree of a source has a row of the base, and the revisions that the run makes of it.
+  private func isConfirmed(by source: SourceFacts) -> Bool {
+    guard let tree = source.database, tree.contradiction == nil,
+      pool.claim.base.source?.path != source.path
     else { return false }
-    let shared = own.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
+    let shared = tree.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
     let isLevel =
-      own.showsEnd && own.index.flatMap { pool.history.moments[$0]?.revision } == own.revision
+      source.isOwn && tree.showsEnd
+      && tree.index.flatMap { pool.history.moments[$0]?.revision } == tree.revision
     return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
       && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
   }
 
   /// Any key of the result may be foreign, and any key of the member may be missing.
   private func doubts(about path: String) -> [Objection] {
-    let keys = Set(pool.served.all.map(\.content.key))
-      .union(pool.served.lacking(pool.own.log?.writes ?? []))
-    return [
-      Objection(.doubtful, .unprovenSource(path), keys: keys),
-      Objection(.mayBeLost, .unreadableRows([2 ... .max])),
-    ] + Settings.buckets.map { Objection(.mayBeLost, $0) }
+    [Objection(.doubtful, .unprovenSource(path)), .anything]
   }
 }

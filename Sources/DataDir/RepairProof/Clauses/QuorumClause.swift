@@ -35,7 +35,7 @@ struct QuorumClause {
   }
 
   private func droppedVoters() -> [Objection] {
-    guard !logs.configurations.isEmpty else { return [Objection(.mayBeLost, .members)] }
+    guard !logs.configurations.isEmpty else { return [Objection(.mayBeLost, .bucket(.members))] }
     let others = logs.configurations.joined().filter { !$0.isLearner && $0.id != pool.own.memberID }
     guard !others.isEmpty, !logs.areEnough else { return [] }
     let unseen = others.filter { other in !logs.sources.contains { $0.memberID == other.id } }
@@ -46,19 +46,18 @@ struct QuorumClause {
     return [Objection(.mayBeLost, .writesOfOthers(names))] + uncommittedWrites()
   }
 
-  /// Returns the last writes of an earlier state, if no file shows that a quorum has stored them.
+  /// Returns the last writes of the result, if no file shows that a quorum has stored them.
   ///
   /// They are kept, because a member learns of a commit later than the client does.
   private func uncommittedWrites() -> [Objection] {
     let commit = pool.sources.filter(pool.isOfHistory).map(\.commit).max() ?? 0
     let keys = pool.run.writes.after(commit).filter { !$0.isWide }.map(\.content.key)
-    return result.state == .latest || keys.isEmpty
-      ? [] : [Objection(.doubtful, .keptRows(.uncommitted), keys: Set(keys))]
+    return keys.isEmpty ? [] : [Objection(.uncommitted, about: Set(keys))]
   }
 
   private func droppedLearners() -> [Objection] {
     let ids = (logs.configurations.last ?? []).filter(\.isLearner).map(\.id)
     return !result.dropsLearners
-      ? [] : [Objection(.lost, .members, names: ids.map { Array(hexadecimal($0).utf8) })]
+      ? [] : [Objection(.lost, .bucket(.members), names: ids.map { Array(hexadecimal($0).utf8) })]
   }
 }

@@ -12,6 +12,8 @@ struct ResultClause: Sendable {
   /// The state that the database must have; nil if the run does not lead there.
   private let moment: History.Moment?
   private let revision: Int64
+  /// Whether the keys are those of an older revision than the leases, users and roles.
+  private let isOfTwoMoments: Bool
   /// The entries that etcd is still to apply, and their writes.
   private let entries: ArraySlice<HashedEntry>
   private let writes: ArraySlice<HashedWrite>
@@ -32,6 +34,7 @@ struct ResultClause: Sendable {
     } else {
       revision = moment?.revision ?? 0
     }
+    isOfTwoMoments = result.state != .latest && revision < pool.history.revision
     (entries, writes) = (pool.run.entries.after(index), pool.run.writes.after(index))
     usersWithoutPassword = Settings(pool.own.database?.buckets ?? [:]).usersWithoutPassword
     let snapshots =
@@ -45,9 +48,11 @@ struct ResultClause: Sendable {
 
   func objections(to result: RepairResult) -> [Objection] {
     guard let moment, revision > 0 else {
-      return [Objection(.mayBeLost, .unreadableRows([2 ... .max]))]
+      return [.anything]
     }
+    let unproven = isOfTwoMoments ? Settings.buckets : []
     return keys(of: result) + settings(of: result, moment.settings) + log(of: result)
+      + unproven.map { Objection(.mayBeLost, .bucket($0)) }
       + (hasV2Store || result.newLog == nil ? [] : [Objection(.mayBeLost, .v2Keys)])
   }
 
@@ -69,7 +74,7 @@ struct ResultClause: Sendable {
     let written = LiveKeys(rows, at: revision) { Self.has(result.rows, $0.sum) }
     let keys = LiveKeys(rows, at: revision).differences(from: written)
     return isEqual && rest.isEmpty && keys.isEmpty
-      ? [] : [Objection(.changed, .keptRows(.contradicted), keys: keys)]
+      ? [] : [Objection(.contradicted, about: keys)]
   }
 
   private static func has(_ sums: [RowSum], _ sum: RowSum) -> Bool {
@@ -87,19 +92,18 @@ struct ResultClause: Sendable {
         .filter { bucket != .lease || !added.contains($0) }
       guard !names.isEmpty, bucket != .alarm || result.state == .latest else { return nil }
       return bucket == .auth && !written.isAuthEnabled
-        ? Objection(.lost, .auth) : Objection(.changed, bucket, names: names)
+        ? Objection(.lost, .bucket(.auth))
+        : Objection(.changed, .bucket(bucket), names: bucket == .alarm ? [] : names)
     }
     let refused = writes.filter { added.contains($0.lease.bigEndianBytes) }
     if !refused.isEmpty {
       let revoked = Set(refused.filter(\.isWide).map(\.lease))
       let leased = LiveKeys(rows, at: revision).all.filter { revoked.contains($0.lease) }
       let keys = refused.filter { !$0.isWide }.map(\.content.key) + leased.map(\.content.key)
-      found.append(Objection(.doubtful, .keptRows(.refused), keys: Set(keys)))
+      found.append(Objection(.refused, about: Set(keys)))
     }
-    var passwords = Objection(.lost, .passwords)
-    passwords.names = written.usersWithoutPassword.filter { !usersWithoutPassword.contains($0) }
-      .sorted { $0.lexicographicallyPrecedes($1) }
-    return found + (passwords.names.isEmpty ? [] : [passwords])
+    let users = written.usersWithoutPassword.filter { !usersWithoutPassword.contains($0) }
+    return found + (users.isEmpty ? [] : [Objection(.lost, .passwords, names: users)])
   }
 
   /// A member that goes on alone has empty entries in the place of changes of the members.

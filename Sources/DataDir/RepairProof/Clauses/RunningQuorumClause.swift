@@ -94,9 +94,8 @@ struct RunningQuorumClause {
     let hidden = isHidden ? puts.after(max(kept?.index ?? 0, applied ?? 0)).first?.index : nil
     let missing = isHidden && kept == nil ? nil : earlier.firstMissingIndex
     guard let first = missing ?? (continuesLog ? nil : hidden) else { return [] }
-    let keys = pool.served.lacking(log.writes[first...last])
-    return missing == nil && keys.isEmpty
-      ? [] : [Objection(.mayBeLost, .entries(first...last), keys: keys)]
+    let isServed = log.writes[first...last].allSatisfy { pool.served.shows($0.content) }
+    return missing == nil && isServed ? [] : [Objection(.mayBeLost, .entries(first...last))]
   }
 
   /// Returns the member's keys that the compaction hides, and that no later put of both confirms.
@@ -104,8 +103,9 @@ struct RunningQuorumClause {
     let rows = LiveKeys(own.database?.rows ?? [], where: \.isReached).all.filter {
       $0.sum.main > shared && $0.sum.main <= start.compaction
     }
-    let keys = Set(rows.map(\.content.key))
-    return keys.isEmpty ? [] : [Objection(.mayBeLost, .rows(of: own.path), keys: keys)]
+    var objection = Objection(.mayBeLost, .rows(of: own.path))
+    objection.doubtedKeys = Set(rows.map(\.content.key))
+    return rows.isEmpty ? [] : [objection]
   }
 
   /// These have no revisions, so nothing tells a later change from a loss.
@@ -114,7 +114,7 @@ struct RunningQuorumClause {
     return [EtcdBucket.authUsers, .authRoles].compactMap { bucket in
       let names = ours.differences(from: theirs, in: bucket, withPasswords: false)
         .filter(ours.names(in: bucket).contains)
-      return names.isEmpty ? nil : Objection(.mayBeLost, bucket, names: names)
+      return names.isEmpty ? nil : Objection(.mayBeLost, .bucket(bucket), names: names)
     }
   }
 }

@@ -17,7 +17,7 @@ package struct Claim {
     case database(SourceFacts)
     /// It is what a restore has made of a backup; the operator may vouch that it was this one.
     case restored(SourceFacts, isVouchedFor: Bool)
-    /// Each key has the newest value that could be found.
+    /// It is put together from single rows, which proves nothing.
     case salvage
 
     var source: SourceFacts? {
@@ -73,6 +73,8 @@ package struct Claim {
   package var log: LogFacts?
   /// Whether the member's WAL is given up, because it may be of another history than its database.
   package var setsLogAside = false
+  /// Whether the database is given up instead.
+  package var setsDatabaseAside = false
   /// The files that are written.
   package var result: RepairResult
   /// The release and the flags with which the entries are applied.

@@ -12,8 +12,6 @@ package struct SourceFacts: Sendable {
   package let path: String
   /// Whether it is the directory that is repaired, or a file in it.
   package var isOwn = false
-  /// Whether the repair gives it up: it is the member's own, or that of a member which is dropped.
-  package var isDiscarded = false
   /// Whether it is a data directory, which should have a WAL.
   package var isDirectory = false
   /// Whether a server had it open, so that it was read at another time than the other sources.
@@ -88,6 +86,8 @@ package struct DatabaseFacts: Sendable {
   package var buckets: Buckets = [:]
   /// The buckets that may lack a pair, or have a wrong one.
   package var damagedBuckets: Set<EtcdBucket> = []
+  /// Those of them that the entries of its WAL contradict.
+  package var refutedBuckets: Set<EtcdBucket> = []
   /// The root pages of other commits.
   package var freeRoots: [RootMarks] = []
   /// The highest revision of a row whose leaf is lost; 0 for none.
@@ -101,6 +101,16 @@ package struct DatabaseFacts: Sendable {
 
   /// Whether its tree shows that no row follows the last one.
   var showsEnd: Bool { spans.last?.upperBound.main == .max }
+
+  /// The highest revision that any of its pages shows.
+  var lastRevision: Int64 {
+    max(revision, rows.last?.sum.main ?? 0, laterRows.last?.sum.main ?? 0, looseRevision)
+  }
+
+  /// Whether it has a row, and nothing speaks against the bytes of that copy.
+  package func hasIntact(_ row: HashedRow) -> Bool {
+    rows.at(row.revision).contains { $0.isIntact && $0.isSame(as: row) }
+  }
 }
 
 /// A start of etcd on a truncated WAL.

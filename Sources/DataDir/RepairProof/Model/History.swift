@@ -113,7 +113,7 @@ struct History: Sendable {
 
 extension Claim {
   /// The last entry whose effects the result has, once etcd has started on it.
-  var lastIndex: UInt64 {
+  package var lastIndex: UInt64 {
     switch result.state {
     case .latest: result.lastIndex
     case .earlier(_, let index): index ?? start.index

@@ -97,8 +97,7 @@ struct IntactLogs {
   /// Whether the commit index of a source can be set beside the WALs.
   private func counts(_ source: SourceFacts) -> Bool {
     pool.lastMark(of: source) > 0 && !pool.sources.contains(where: \.isRunning)
-      && (source.isDirectory
-        || pool.claim.result.isAlone && (!pool.mayBeRestored || pool.isOfHistory(source)))
+      && (source.isDirectory || pool.claim.result.isAlone)
   }
 
   private func meetEveryQuorum(withOwn: Bool) -> Bool {
@@ -126,11 +125,13 @@ extension [MemberRecord] {
 extension Pool {
   /// Returns the highest index that a source shows to have existed in this log.
   ///
-  /// An overwritten entry is no mark, and neither is an index from before a restore.
+  /// An overwritten entry is no mark, and neither is the index that a restore has replaced.
   func lastMark(of source: SourceFacts) -> UInt64 {
-    guard !isOfOtherLog(source) else { return 0 }
+    if case .restored(let backup, _) = claim.base, backup.path == source.path, !source.isOwn {
+      return 0
+    }
     if case .overwritten = conflict(of: source) { return source.commit }
-    let roots = mayBeRestored ? [] : source.database?.freeRoots ?? []
+    let roots = source.database?.freeRoots ?? []
     let behindTear = claim.result.isAlone ? source.log?.entries.last?.index ?? 0 : 0
     return roots.map(\.index).reduce(
       max(source.commit, source.log?.lastIndex ?? 0, behindTear),
@@ -141,36 +142,15 @@ extension Pool {
   /// Returns an entry that a member has applied at least, by the last row on its pages.
   ///
   /// A damaged database may have no index, or an old one, and yet rows that its WAL cannot have made.
-  /// Without a restore, each revision after the first takes an entry.
+  /// Each revision after the first takes an entry, and the base has applied all of its own.
   fileprivate func lastAppliedEntry(of source: SourceFacts) -> UInt64 {
     guard let database = source.database, !database.isWhole || !database.laterRows.isEmpty else {
       return 0
     }
     let revision = min(database.lastRevision, history.revision)
+
     return history.entry(making: revision) ?? overlap.maker(of: revision)?.index
-      ?? (mayBeRestored ? 0 : UInt64(clamping: revision - 1))
+      ?? min(UInt64(clamping: revision - 1), claim.start.index)
   }
 
-  /// Whether the cluster was restored, so that free pages may be those of the backup.
-  ///
-  /// Only a restore leaves more revisions than entries.
-  var mayBeRestored: Bool {
-    sources.contains { $0.log?.restoreIndex != nil } || claim.start.revision - 1 > claim.start.index
-  }
-
-  /// Whether a sound database has a later index than the result, and yet no later state.
-  private func isOfOtherLog(_ source: SourceFacts) -> Bool {
-    if case .restored(let backup, _) = claim.base, backup.path == source.path, !source.isOwn {
-      return true
-    }
-    guard !source.isOwn, let database = source.database, database.isWhole,
-      database.index ?? 0 > claim.lastIndex, !sharesEntry(source.log)
-    else { return false }
-    let settings = Settings(database.buckets)
-    return database.revision < revision
-      || mayBeRestored && database.revision == revision
-        && Settings.buckets.allSatisfy {
-          settings.differences(from: history.settings, in: $0).isEmpty
-        }
-  }
 }

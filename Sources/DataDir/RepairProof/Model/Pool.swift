@@ -3,8 +3,7 @@ internal import SchemaFormat
 
 /// The history that a claim stands for, and how each source is related to it.
 ///
-/// A source counts, with all its marks, unless it is shown to have forked from what the member
-/// itself has stored. What the repair discards always counts.
+/// Every source counts, with all its marks.
 final class Pool {
   /// How a WAL differs from the run.
   enum Conflict {
@@ -22,8 +21,8 @@ final class Pool {
   let history: History
   /// The last revision of the result.
   let revision: Int64
-  /// The sources that count, the member first.
-  private(set) var sources: [SourceFacts]
+  /// The sources, the member first.
+  let sources: [SourceFacts]
   private(set) lazy var overlap = Overlap(claim.start, run)
   /// The keys that the result serves.
   private(set) lazy var served = LiveKeys(history.rows, at: revision)
@@ -75,7 +74,7 @@ final class Pool {
     } else {
       revision = history.revision
     }
-    sources = all.compactMap(withoutFork)
+
   }
 
   /// Whether the first state has exactly the rows of a database without damage.
@@ -145,74 +144,4 @@ final class Pool {
     return history.rows.contains { $0.content == put.content }
   }
 
-  /// Returns a source without its parts that have forked; nil if nothing is left.
-  private func withoutFork(_ source: SourceFacts) -> SourceFacts? {
-    guard !source.isDiscarded else { return withoutOldDatabase(source) }
-    if isFromBeforeRepair(source) { return nil }
-    if case .fork(let index) = conflict(of: source), index <= ownIndex { return nil }
-    guard source.database?.rows.contains(where: isOtherWrite) == true else { return source }
-    var rest = source
-    rest.database = nil
-    return sharesEntry(source.log) ? rest : nil
-  }
-
-  /// Whether an earlier repair has already decided on what a source has.
-  ///
-  /// It ends where that repair began the WAL, or in a term that the member has left before then.
-  private func isFromBeforeRepair(_ source: SourceFacts) -> Bool {
-    guard repairedIndex > 0, !sharesEntry(source.log) else { return false }
-    let last = max(source.database?.index ?? 0, source.log?.entries.last?.index ?? 0)
-    let term = source.log?.entries.last?.term ?? source.database?.term ?? .max
-    return (1...repairedIndex).contains(last)
-      || source.database?.index != nil && term < run.entry(at: min(last, ownIndex))?.term ?? 0
-  }
-
-  /// Returns a source without its database, if that is older than the repair which began its WAL.
-  private func withoutOldDatabase(_ source: SourceFacts) -> SourceFacts {
-    guard let log = source.log, log.repairedIndex > 0, let first = log.runs.first?.lowerBound,
-      let database = source.database, database.isWhole, database.index ?? first < first - 1,
-      database.path != claim.base.source?.database?.path
-    else { return source }
-    var rest = source
-    rest.database = nil
-    return rest
-  }
-
-  /// The last entry of the run that the member itself has stored, and that is committed.
-  private lazy var ownIndex = max(
-    own.log?.entries[0...own.settledIndex].last(where: run.has)?.index ?? 0,
-    claim.base.source?.isOwn == true ? claim.start.index : 0
-  )
-
-  /// The first entry of the member's WAL that asks for each write.
-  private lazy var ownWrites = Dictionary(
-    (own.log?.writes ?? []).map { ($0.content, $0.index) },
-    uniquingKeysWith: min
-  )
-
-  /// The keys of its puts that keep a value or a lease; such an entry does not show its row.
-  private lazy var updatedKeys = Set(
-    (own.log?.writes ?? []).lazy.filter { $0.kind == .update }.map(\.content.key)
-  )
-
-  /// Whether the member itself has stored another write at the revision of a row.
-  ///
-  /// A row that the run writes is no such proof: the member's revisions may have shifted.
-  private func isOtherWrite(_ row: HashedRow) -> Bool {
-    guard row.isReached, row.isIntact, row.isPut, row.sum.main <= revision,
-      case let ours = history.rows.at(row.sum.main),
-      !ours.contains(where: row.resembles), let first = ours.first, !puts.contains(row.content),
-      ownWrites[row.content] == nil, !updatedKeys.contains(row.content.key)
-    else { return false }
-    return own.database?.rows.has(first) == true || ownWrites[first.content] ?? .max <= ownIndex
-      || history.entry(making: first.sum.main) ?? .max <= ownIndex
-      || overlap.maker(of: first.sum.main)?.index ?? .max <= ownIndex
-  }
-}
-
-extension DatabaseFacts {
-  /// The highest revision that any of its pages shows.
-  var lastRevision: Int64 {
-    max(revision, rows.last?.sum.main ?? 0, laterRows.last?.sum.main ?? 0, looseRevision)
-  }
 }

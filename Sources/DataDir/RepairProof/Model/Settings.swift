@@ -3,18 +3,20 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
-internal import SchemaFormat
+package import SchemaFormat
 
 /// The leases, users, roles and alarms of a state, and whether auth is on.
 ///
 /// They are compared by what a client can tell. Sound members differ in the time to live of a lease
 /// and in the order of permissions, and up to 3.4 each salts the passwords itself.
-struct Settings: Sendable {
-  static let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm]
+package struct Settings: Sendable {
+  /// Their buckets.
+  package static let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm]
 
   private let pairs: Buckets
 
-  init(_ buckets: Buckets) { pairs = buckets }
+  /// Takes them from the buckets of a database.
+  package init(_ buckets: Buckets) { pairs = buckets }
 
   var isAuthEnabled: Bool { pairs[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] == [1] }
 
@@ -41,10 +43,11 @@ struct Settings: Sendable {
     }.map(\.key)
   }
 
-  func names(in bucket: EtcdBucket) -> Set<[UInt8]> { Set((pairs[bucket] ?? [:]).keys) }
+  /// Returns the keys of a bucket.
+  package func names(in bucket: EtcdBucket) -> Set<[UInt8]> { Set((pairs[bucket] ?? [:]).keys) }
 
   /// Returns the keys of a bucket that another state has otherwise, or that only one of them has.
-  func differences(from other: Settings, in bucket: EtcdBucket, withPasswords: Bool = true)
+  package func differences(from other: Settings, in bucket: EtcdBucket, withPasswords: Bool = true)
     -> [[UInt8]]
   {
     guard bucket != .auth else {

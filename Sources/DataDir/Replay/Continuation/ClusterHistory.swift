@@ -74,13 +74,15 @@ package final class ClusterHistory {
   /// Uses the first source, and those that have its log or may have it.
   package init(_ related: RelatedSources, in files: any FileSystem, progress: any ProgressSink) {
     (self.related, self.files, self.progress) = (related, files, progress)
-    let used = related.relatives.filter { $0.use == .everything || $0.use == .unproven }
+    let used = related.relatives.filter(\.mayShareLog)
     sources = [related.own] + used.map(\.source)
     damagedPaths = Set(sources.filter(\.hasDatabaseError).compactMap(\.layout.database?.path))
-    unprovenPaths = Set(used.filter(\.isUnproven).compactMap(\.source.layout.database?.path))
-    remarks = related.relatives.filter { $0.use != .everything }.map { relative in
-      let reason = relative.remark ?? "it is from before the restore that began this WAL"
-      return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)
+    unprovenPaths = Set(
+      used.filter { !$0.relation.sharesLog }.compactMap(\.source.layout.database?.path)
+    )
+    remarks = related.relatives.filter { !$0.mayShareLog || $0.remark != nil }.map { relative in
+      let reason = relative.remark ?? "its indexes may be those of another log, as before a restore"
+      return (relative.source.path, (relative.mayShareLog ? "" : "not used: ") + reason)
     }
   }
 

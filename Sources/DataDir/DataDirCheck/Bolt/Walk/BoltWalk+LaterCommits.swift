@@ -62,11 +62,14 @@ extension BoltWalk {
 
   /// The marks on a page of etcd's root bucket; nil for any other page.
   static func marks(onRoot page: RawSpan) -> RootMarks? {
-    var found: RootMarks?
+    var (found, rowsChecksum) = (RootMarks?.none, UInt32?.none)
     do throws(BoltError) {
       for item in 0..<(try LeafPage.count(in: page)) {
         let element = try LeafPage.element(item, in: page)
         guard element.isBucket else { return nil }
+        if page.extracting(element.key).isEqual(to: rowsName.rawSpan) {
+          rowsChecksum = CRC32C.checksum(page.extracting(element.value))
+        }
         guard page.extracting(element.key).isEqual(to: metaName.rawSpan) else { continue }
         let value = page.extracting(element.value)
         let bucket = value.extracting(try BucketHeader.inlinePage(in: value))
@@ -88,9 +91,11 @@ extension BoltWalk {
     } catch {
       return found
     }
+    found?.rowsChecksum = rowsChecksum
     return found
   }
 
+  private static let rowsName = Array(EtcdBucket.key.rawValue.utf8)
   private static let metaName = Array(EtcdBucket.meta.rawValue.utf8)
   private static let indexName = Array(MetaKey.consistentIndex.rawValue.utf8)
   private static let termName = Array(MetaKey.term.rawValue.utf8)

@@ -43,6 +43,9 @@ extension LeafScan {
       )
     }
     let key = value.extracting(view.key)
+    if view.value.count > Self.blockByteCount {
+      checkZeros(in: view, at, item: item, offset: element.value.lowerBound, bytes)
+    }
     let start = result.batch.keys.count
     result.batch.keys.append(key)
     let range = element.key.lowerBound..<element.value.upperBound
@@ -63,6 +66,46 @@ extension LeafScan {
         page: page,
         item: item
       )
+    )
+  }
+
+  /// The unit in which file systems lose data.
+  private static let blockByteCount = 4096
+
+  /// M2: a value that has any other byte has no whole block of zeros.
+  private mutating func checkZeros(
+    in row: KeyValueView,
+    _ at: RevisionKey,
+    item: Int,
+    offset: Int,
+    _ bytes: RawSpan
+  ) {
+    func isZero(_ range: Range<Int>) -> Bool {
+      range.allSatisfy { bytes.littleEndian(at: $0, as: UInt8.self) == 0 }
+    }
+    let (size, value) = (
+      Self.blockByteCount, offset + row.value.lowerBound..<offset + row.value.upperBound
+    )
+    let starts = stride(
+      from: (value.lowerBound + size - 1) / size * size,
+      through: value.upperBound - size,
+      by: size
+    )
+    guard let start = starts.first(where: { isZero($0..<$0 + size) }), !isZero(value) else {
+      return
+    }
+    let key = bytes.array(offset + row.key.lowerBound..<offset + row.key.upperBound)
+    let place = Place(
+      file: database,
+      page: page,
+      item: item,
+      bucket: bucket,
+      revision: .at(at),
+      key: .text(key, limit: 120)
+    )
+    let observed = "\(size) zeros from byte \(start - value.lowerBound) of \(value.count) on"
+    result.findings.add(
+      Finding(.valueZeroed, at: place, observed: observed, expected: "other bytes")
     )
   }
 

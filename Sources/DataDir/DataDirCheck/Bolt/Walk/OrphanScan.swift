@@ -174,6 +174,14 @@ extension BoltWalk {
       searchedPageCount += found.byteCount / database.pageByteCount
       progress.advance(byteCount: found.byteCount)
     }
+    if !facts.freeRoots.isEmpty, let meta = database.activeMeta.flatMap({ database.metas[$0] }),
+      case let root = meta.root.rawValue, root < bound,
+      let present = try scan.scan(root..<root + 1, readingTo: root + 1).roots.first?.rowsChecksum
+    {
+      for place in facts.freeRoots.indices {
+        facts.freeRoots[place].hasPresentRows = facts.freeRoots[place].rowsChecksum == present
+      }
+    }
     // The root of another commit may have been reached in the place of a leaf.
     for nested in facts.nestedBuckets where nested.name.elementsEqual(EtcdBucket.meta.rawValue.utf8)
     {

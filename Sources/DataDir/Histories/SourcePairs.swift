@@ -1,0 +1,92 @@
+package import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import SchemaFormat
+
+/// How every two of the named sources are related.
+package struct SourcePairs: Sendable {
+  private struct Pair {
+    let paths: [String]
+    let relation: SourceRelation
+  }
+
+  /// The sources, the highest revision first.
+  private let newestFirst: [String]
+  /// The sources that have no row and no request.
+  private let blankPaths: Set<String>
+  private var pairs: [Pair] = []
+
+  /// Compares each pair of sources; nil if there are fewer than two.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and entries, for each pair of sources
+  package init?(_ sources: [SourceReader]) throws {
+    guard sources.count > 1 else { return nil }
+    newestFirst = try sources.map { (path: $0.path, end: (try $0.revision(), try $0.lastIndex())) }
+      .ordered { $0.end > $1.end }.map(\.path)
+    blankPaths = Set(try sources.filter { try $0.isBlank() }.map(\.path))
+    for (position, later) in sources.enumerated() {
+      for earlier in sources[..<position] {
+        pairs.append(
+          Pair(paths: [earlier.path, later.path], relation: try SourceRelation(earlier, later))
+        )
+      }
+    }
+  }
+
+  private func relation(_ one: String, _ other: String) -> SourceRelation? {
+    pairs.first { $0.paths == [one, other] || $0.paths == [other, one] }?.relation
+  }
+
+  /// Returns whether the sources at two paths have a conflict.
+  package func conflict(_ one: String, _ other: String) -> Bool {
+    relation(one, other)?.isConflict == true
+  }
+
+  /// Whether some two sources had one history, and went on differently.
+  package var hasFork: Bool { pairs.contains(where: \.relation.isFork) }
+
+  /// The last revision that the sides of the first fork share; nil if no row shows one.
+  package var forkRevision: Int64? {
+    pairs.map(\.relation).filter(\.isFork).compactMap(\.sharedRevision).min()
+  }
+
+  /// Returns those of some paths that are no earlier state of another, the highest revision first.
+  package func ends(among paths: [String]) -> [String] {
+    newestFirst.filter { paths.contains($0) && !blankPaths.contains($0) }.reduce(into: []) {
+      ends,
+      path in
+      if !ends.contains(where: { relation($0, path)?.kind == .same }) { ends.append(path) }
+    }
+  }
+
+  /// A sentence for the first conflict of each source, and for each that is the same as no other.
+  package var lines: [String] {
+    var seen: Set<String> = []
+    let conflicts = pairs.filter { $0.relation.isConflict && seen.insert($0.paths[1]).inserted }.map
+    { pair in
+      "\(listed(pair.paths.map(shown))) have different histories: \(pair.relation.evidence.text)"
+    }
+    let related = Set(pairs.filter { $0.relation.kind != .unknown }.flatMap(\.paths))
+    let unknown = newestFirst.filter { !related.contains($0) && !blankPaths.contains($0) }.sorted()
+      .map(shown)
+    let doubt =
+      "nothing proves which history \(listed(unknown)) \(unknown.count > 1 ? "have" : "has")"
+    return unknown.isEmpty ? (conflicts.isEmpty ? ["one history"] : conflicts) : conflicts + [doubt]
+  }
+
+  /// Writes the relation of every two sources as an object.
+  ///
+  /// > Source: verify.md, "JSON form".
+  package func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.objects("pairs", pairs) { writer, pair in
+      writer.strings("paths", pair.paths)
+      writer.field("relation", pair.relation.kind.rawValue)
+      writer.field("sharedRevision", pair.relation.sharedRevision)
+      writer.field("sharesLog", pair.relation.sharesLog)
+      writer.field("witness", pair.relation.evidence.text)
+    }
+    writer.endObject()
+  }
+}

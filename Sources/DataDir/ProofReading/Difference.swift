@@ -1,0 +1,187 @@
+internal import ByteCoding
+internal import DataDirCheck
+package import Findings
+package import RepairProof
+package import SchemaFormat
+
+/// All that the sources have and a result does not serve; it has no say in the grade.
+///
+/// It takes the newest row and the last write of each key in each source, and each lease, user and
+/// role. It leaves out what the result has, and what a later change has replaced.
+package struct Difference {
+  /// A change of a key that the result lacks.
+  package struct Change {
+    /// Where a source has it.
+    package enum Place {
+      /// A row has it, at this revision.
+      case row(Int64)
+      /// An entry asks for it.
+      case entry(UInt64)
+    }
+
+    /// Hash of the key.
+    package let key: UInt64
+    /// Where the source has it.
+    package let place: Place
+    /// The source.
+    package let path: String
+  }
+
+  /// The changes of keys, source by source.
+  package private(set) var changes: [Change] = []
+  /// The leases, users and roles.
+  package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
+  /// Hashes of the keys that are served from a row which damage has touched.
+  package private(set) var touchedKeys: Set<UInt64> = []
+  /// Hashes of the keys that the member's database has otherwise, if that may be a foreign one.
+  private(set) var replacedKeys: Set<UInt64> = []
+
+  /// Compares the result of a claim with the sources of its proof.
+  ///
+  /// - Complexity: O(*n* log *n*) in the rows and writes of all sources
+  package init(of claim: Claim, by proof: Proof, in sources: [SourceFacts]) {
+    let result = ServedState(claim, proof)
+    // The leader sends a member of several what the others have beyond it.
+    let sources = sources.filter { claim.result.isAlone || $0.isOwn || result.isObjected(to: $0) }
+    let rows = UnservedRows(result, in: sources)
+    let writes = UnservedWrites(result, in: sources)
+    for source in sources {
+      changes += rows.keys(of: source).map { Change(key: $0, place: .row($1), path: source.path) }
+      changes += writes.keys(of: source).map {
+        Change(key: $0, place: .entry($1), path: source.path)
+      }
+    }
+    names = [EtcdBucket.lease, .authUsers, .authRoles].map { bucket in
+      (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
+    }
+    touchedKeys = rows.touchedKeys
+    if let own = sources.first?.database,
+      result.mayBeForeign(own)
+    {
+      let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
+      replacedKeys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
+    }
+  }
+
+  /// These have no revisions, so an older source counts only if the result may have lost some.
+  private static func names(
+    in bucket: EtcdBucket,
+    of source: SourceFacts,
+    beside result: ServedState
+  ) -> [[UInt8]] {
+    let (ours, first) = (result.proof.settings, result.firstOpenIndex(of: source))
+    let isDoubted = result.objections.contains {
+      $0.subject == .anything || $0.subject == .bucket(bucket)
+    }
+    let logged = (source.log?.changes ?? []).filter { $0.bucket == bucket }
+    let present = ours.names(in: bucket)
+    // A state that is put together from rows has the buckets of the member's database.
+    let hasBucket = source.isOwn && source.database?.damagedBuckets.contains(bucket) == false
+    let last = result.lastIndex == 0 && hasBucket ? source.database?.index ?? 0 : result.lastIndex
+    var names = logged.filter { change in
+      guard change.index <= last, !result.hasRivalLog(source) else { return true }
+      return change.index >= first && isDoubted && bucket != .lease
+        && change.name.map(present.contains) == false
+    }.compactMap(\.name)
+    guard let database = source.database else { return names }
+    // A higher index beside a lower revision is one from before a restore.
+    let isLevel = source.isOwn || database.revision == result.revision
+    let isLater =
+      database.revision > result.revision || isLevel && database.index ?? 0 > result.lastIndex
+    guard isDoubted || isLater || result.isRival(source) else { return names }
+    let theirs = Settings(database.buckets)
+    let isWhole = isLater && bucket != .lease && !database.damagedBuckets.contains(bucket)
+    let stored = theirs.names(in: bucket)
+    names += theirs.differences(from: ours, in: bucket, withPasswords: source.isOwn).filter {
+      isWhole || stored.contains($0)
+    }
+    return names
+  }
+}
+
+/// What a result serves, and what its proof says of each source.
+struct ServedState {
+  let proof: Proof
+  let objections: [Objection]
+  /// The newest row of each key, which may be a tombstone.
+  let newest: NewestRows
+  /// The last entry whose effects it has.
+  let lastIndex: UInt64
+  /// The revision up to which its first state is compacted.
+  let compaction: Int64
+  /// Whether it is what its entries make of a state that the cluster had.
+  let isExact: Bool
+  /// Whether the operator has given up the member's database.
+  let setsDatabaseAside: Bool
+  /// What its entries put.
+  let puts: ContentTable
+  var revision: Int64 { proof.lastRevision }
+
+  init(_ claim: Claim, _ proof: Proof) {
+    (self.proof, lastIndex, compaction) = (proof, claim.lastIndex, claim.start.compaction)
+    objections = Proof.Clause.allCases.flatMap(proof.objections)
+    newest = NewestRows(proof.rows) { $0.sum.main <= proof.lastRevision }
+    isExact = [.base, .link, .run].allSatisfy { proof.outcome(of: $0) == .holds }
+    puts = ContentTable(proof.entries.writes, onlyPuts: true)
+    setsDatabaseAside = claim.setsDatabaseAside
+  }
+
+  /// The row that it serves for a key.
+  subscript(key: UInt64) -> HashedRow? { newest[key].flatMap { $0.isPut ? $0 : nil } }
+
+  /// Whether the key of a put has its value, or that of a deletion is absent.
+  func shows(_ content: WrittenContent) -> Bool {
+    self[content.key]?.content.value ?? 0 == content.value
+  }
+
+  func isObjected(to source: SourceFacts) -> Bool { objections.contains { $0.path == source.path } }
+
+  /// Whether nothing ties a database to the entries.
+  func mayBeForeign(_ database: DatabaseFacts) -> Bool {
+    objections.contains { $0.subject == .unprovenSource(database.path) }
+  }
+
+  /// Whether a source has rows or entries of another history.
+  func isRival(_ source: SourceFacts) -> Bool {
+    proof.objections(to: .dissent).contains { $0.path == source.path && $0.kind == .lost }
+  }
+
+  /// The same for its WAL, which may be right although its database is not.
+  func hasRivalLog(_ source: SourceFacts) -> Bool {
+    let path = source.log?.path ?? ""
+    return isRival(source)
+      && (!proof.entries.pieces.contains { $0.log.path == path }
+        || objections.contains { $0.subject == .otherHistory(path) })
+  }
+
+  /// Whether a source is shown to be of this history, and contradicts it nowhere.
+  func isTrusted(_ source: SourceFacts) -> Bool {
+    (source.isOwn || proof.pathsOfHistory.contains(source.path)) && !isRival(source)
+  }
+
+  /// Returns the first entry of a source of which neither the proof nor its rows tell the effect.
+  func firstOpenIndex(of source: SourceFacts) -> UInt64 {
+    let applied = source.database.flatMap {
+      $0.isWhole && $0.contradiction == nil && !mayBeForeign($0) ? $0.index : nil
+    }
+    let known = max(
+      isExact && proof.pathsOfHistory.contains(source.path) ? lastIndex : 0,
+      min(applied ?? 0, lastIndex)
+    )
+    let objected = objections.filter { $0.path ?? source.path == source.path }.compactMap(
+      \.subject.indexes
+    )
+    return objected.map(\.lowerBound).reduce(min(known, .max - 1) + 1, min)
+  }
+}
+
+extension DataLoss.Subject {
+  /// The entries that it is about; nil if it is about none.
+  package var indexes: ClosedRange<UInt64>? {
+    switch self {
+    case .entries(let range), .cutEntries(let range, _), .skippedEntries(let range): range
+    case .otherHistory: 0 ... .max
+    case _: nil
+    }
+  }
+}

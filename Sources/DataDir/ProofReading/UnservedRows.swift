@@ -1,0 +1,109 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import RepairProof
+internal import SchemaFormat
+
+/// Finds the keys whose newest row in a source a result does not serve.
+struct UnservedRows {
+  private let result: ServedState
+  private let databases: [DatabaseFacts]
+  /// The databases of the result's history, each with the newest row of each key.
+  private let trees: [(database: DatabaseFacts, newest: NewestRows)]
+  /// The keys whose last write in a WAL of this history deletes them.
+  private var deletedKeys: Set<UInt64> = []
+  private var revokedLeases: Set<Int64> = []
+
+  init(_ result: ServedState, in sources: [SourceFacts]) {
+    let trusted = sources.filter(result.isTrusted)
+    (self.result, databases) = (result, sources.compactMap(\.database))
+    trees = trusted.compactMap(\.database).map { ($0, Self.newestRows(of: $0)) }
+    for write in trusted.compactMap(\.log).ordered(by: { $0.lastIndex < $1.lastIndex }).lazy
+      .flatMap(\.writes)
+    {
+      switch write.kind {
+      case .deletion: deletedKeys.insert(write.content.key)
+      case .put, .update: deletedKeys.remove(write.content.key)
+      case .revocation: revokedLeases.insert(write.lease)
+      case .range: break
+      }
+    }
+  }
+
+  private static func newestRows(of database: DatabaseFacts) -> NewestRows {
+    NewestRows(RowList(joining: [database.rows, database.laterRows]))
+  }
+
+  /// Returns each such key of a source, with the revision of the change.
+  func keys(of source: SourceFacts) -> [(key: UInt64, revision: Int64)] {
+    guard let database = source.database else { return [] }
+    let newest =
+      trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
+    let isRival = result.isRival(source)
+    // Clients may have read any row of a member's foreign database.
+    let isServed = source.isOwn && (database.contradiction != nil || result.setsDatabaseAside)
+    let shared =
+      isServed ? 0 : database.rows.last { $0.isPut && result.proof.rows.has($0) }?.sum.main ?? 0
+    let changed = newest.all.filter { row in
+      guard row.content.key != WrittenContent.emptyKey, !result.shows(row.content) else {
+        return false
+      }
+      // Revisions mean nothing in another history.
+      let isForeign =
+        isRival
+        && (row.sum.main > shared
+          || row.sum.main > result.compaction && !result.proof.rows.has(row))
+      return isForeign || !isOtherCopy(row) && !isReplaced(row)
+    }
+    // A compaction leaves no row of a deleted key.
+    let lacksAll = isRival && source.isOwn && database.isReadable
+    let deleted = result.newest.all.filter { row in
+      row.isPut && newest[row.content.key] == nil
+        && (lacksAll || result.isTrusted(source) && database.hasCompacted(row))
+    }
+    return changed.map { ($0.content.key, $0.sum.main) }
+      + deleted.map { ($0.content.key, database.revision) }
+  }
+
+  /// The served keys of whose row no entry and no page has a copy without damage.
+  var touchedKeys: Set<UInt64> {
+    let touched = databases.flatMap {
+      $0.rows.filter { !$0.isIntact && $0.isSame(as: result[$0.content.key]) }
+    }
+    let rows = touched.filter { row in
+      !result.puts.contains(row.content) && !databases.contains { $0.hasIntact(row) }
+    }
+    return Set(rows.map(\.content.key))
+  }
+
+  /// Whether the result has the same write; if nothing tells which is damaged, the proof says so.
+  private func isOtherCopy(_ row: HashedRow) -> Bool {
+    result.proof.rows.at(row.revision).contains {
+      $0.sum.main <= result.revision && (row.resembles($0) || !row.isIntact)
+    }
+  }
+
+  /// Whether this history shows a later change of the key of a row.
+  private func isReplaced(_ row: HashedRow) -> Bool {
+    let key = row.content.key
+    if ([result.newest] + trees.map(\.newest)).contains(where: {
+      $0[key]?.revision ?? row.revision > row.revision
+    }) {
+      return true
+    }
+    guard result[key] == nil, row.sum.main <= result.revision else { return false }
+    if deletedKeys.contains(key) || row.lease != 0 && revokedLeases.contains(row.lease) {
+      return true
+    }
+    return (result.isExact || !row.isReached) && row.sum.main <= result.compaction
+      || trees.contains { $0.database.hasCompacted(row) }
+  }
+}
+
+extension DatabaseFacts {
+  /// Whether an unbroken part of its tree lacks a row that its compaction can have removed.
+  fileprivate func hasCompacted(_ row: HashedRow) -> Bool {
+    let span = spans[spans.partitioningIndex { $0.upperBound >= row.revision }...].first
+    return contradiction == nil && index != nil && row.sum.main <= compaction.scheduled
+      && span?.contains(row.revision) == true && !rows.at(row.revision).contains(where: \.isReached)
+  }
+}
