@@ -86,7 +86,7 @@ struct StartAfterCutTests {
     try loseAllButOverflowPage(in: folder, isInUse: true)
     let plan = try folder.repair("m")
     #expect(
-      plan.status == 4 && plan.output.contains(/LOSES the changes of revision 3\n/),
+      plan.status == 4 && plan.output.contains(/LOSES the changes of revision 3\b/),
       "\(plan)"
     )
     try #require(try folder.repair("m", acceptsLoss: true).status == 1)

@@ -50,6 +50,11 @@ struct DamagedFiles {
   /// Whether the log and the snapshots of `m1` are undamaged.
   var isLogSpared: Bool { damages.allSatisfy(FileDamage.ofDatabase.contains) }
 
+  /// Whether there is at most one damage, and it leaves no well-formed bytes in the wrong place.
+  var hasPlainDamage: Bool {
+    damages.count <= 1 && Set(damages).isDisjoint(with: [.losePages, .misdirectLogSector])
+  }
+
   /// Whether damage may lie inside a value, where nothing but another file shows it.
   var mayHaveChangedValues: Bool { damages.contains(.flipValue) || damages.contains(.zeroSector) }
 

@@ -51,7 +51,13 @@ struct Oracle {
     return trial.sources.filter { $0.relation == .own && !hadAuth }.map(\.count).filter { count in
       let puts = ledger.writes[count].state.keys.filter { $0.bucket == .key }
       let last = puts.map { ledger.lastChange(of: $0, within: count) }.max() ?? 0
-      return traces.entries.contains(ledger.writes[last].index)
+      // The entry of a put that keeps its value does not have that value.
+      let hasValue =
+        last == 0
+        || ledger.writes[last].items.contains { item in
+          ledger.writes[last].state[item]?.bytes != ledger.writes[last - 1].state[item]?.bytes
+        }
+      return hasValue && traces.entries.contains(ledger.writes[last].index)
     }.min()
   }
 

@@ -7,8 +7,8 @@ internal import SchemaFormat
 
 /// Laws of `assay repair`, on the files of real members and a ledger of acknowledged writes.
 ///
-/// In all of them, a second repair has nothing to do, and a member that is alone gets a result as
-/// long as any row or entry can be read.
+/// In all of them, a second repair has nothing to do, and a member that is alone gets a result after
+/// one damage, as long as any row or entry can be read.
 package enum RepairLaws {
   /// Returns the law for a member that is alone, with any sources.
   ///
@@ -230,7 +230,10 @@ package enum RepairLaws {
       guard let before else { return }
       // `check` has made sure that a refusal leaves the operator a choice.
       guard let after else {
-        return try choices.hold(trial.oracle.mayLeaveChoice, "refused only with \(further.path)")
+        return try choices.hold(
+          trial.oracle.mayLeaveChoice || trial.files.damages.count > 1,
+          "refused only with \(further.path)"
+        )
       }
       let wrong = Set(trial.oracle.wrongItems(in: before))
       let worse = trial.oracle.wrongItems(in: after).filter { !wrong.contains($0) }
@@ -248,9 +251,8 @@ package enum RepairLaws {
       let trial = try lone(choices, traffic, hasTwin: choices.chance(1, in: 5))
       // Nothing may show that the last whole entry was committed.
       let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
-      let proven =
-        trial.oracle.beginsWithFirstWrite || trial.oracle.firstLoggedCount != nil ? whole : 0
-      try checkConsistent(trial, atLeast: proven)
+      let isLogged = trial.oracle.beginsWithFirstWrite || trial.oracle.firstLoggedCount != nil
+      try checkConsistent(trial, atLeast: isLogged && trial.files.hasPlainDamage ? whole : 0)
     }
   }
 
@@ -272,6 +274,7 @@ package enum RepairLaws {
       )
       let isPlain =
         trial.oracle.beginsWithFirstWrite && proven > 0 && trial.files.copiedBackup == nil
+
         && trial.sources.allSatisfy { $0.relation == .own }
       try choices.hold(
         !isPlain || trial.files.mayHaveChangedValues,

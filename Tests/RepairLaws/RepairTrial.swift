@@ -76,6 +76,7 @@ struct RepairTrial {
         let conflicting = isForeign ? [one] : refused?.conflictingPaths ?? []
         try checkIsOfOtherHistory(conflicting, isKept: goal.keptHistory != nil)
         paths.removeAll(where: conflicting.contains)
+      case .refused(.othersJoined) where isLast && !goal.goesOnAlone: goal.goesOnAlone = true
       case _ where parts.count == 1: goal.keptHistory = parts.popLast()
       case .refused(.ownerUnknown) where isLast && goal.member == nil,
         .refused(.membersUnknown) where isLast && goal.member == nil:
@@ -99,11 +100,13 @@ struct RepairTrial {
     )
   }
 
-  /// Does the same, and fails without a result, unless the operator has a choice to make.
+  /// Does the same, and fails if one damage gets no result, unless the operator has a choice to make.
   func requireRepair(_ change: (inout RepairGoal) -> Void = { _ in }) throws -> Outcome? {
     if let outcome = try repair(change) { return outcome }
-    try choices.hold(oracle.mayLeaveChoice, "refused")
-    choices.tally("the operator must choose")
+    try choices.hold(oracle.mayLeaveChoice || files.damages.count > 1, "refused")
+    choices.tally(
+      oracle.mayLeaveChoice ? "the operator must choose" : "no result after several damages"
+    )
     return nil
   }
 

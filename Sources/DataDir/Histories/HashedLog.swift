@@ -89,13 +89,14 @@ package struct HashedLog: Sendable {
     var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
     var (all, firstWrites, allWrites) = ([HashedEntry](), [Int](), [HashedWrite]())
     let (unusable, skipped) = (Set(checked?.unusableIndexes ?? []), checked?.skippedIndexes)
-    var holes = HoleTracker()
+    var (holes, isAfterDamage) = (HoleTracker(), false)
     func passHole() {
       valid.takeDamage()
       if let last = all.last { noteDamage(after: last, commit: commit) }
     }
     func read(_ step: DecoderStep, _ window: RawSpan) {
       if holes.take(step, after: valid.writtenIndex ?? 0) { passHole() }
+      if case .damage = step { isAfterDamage = true }
       guard case .record(let record) = step else { return }
       let bytes = window.extracting(record.data ?? 0..<0)
       if record.kind != .snapshot { isEmpty = false }
@@ -113,6 +114,8 @@ package struct HashedLog: Sendable {
             keepUntested(entry, data, record, behind: holes)
             return leaveOut(entryCount: entry.isHardState(in: record) ? 0 : 1)
           }
+          if isAfterDamage, entry.index <= commit { valid.takeDamage() }
+          isAfterDamage = false
           holes.takeEntry()
           let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
           valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)

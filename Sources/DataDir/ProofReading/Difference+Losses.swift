@@ -25,7 +25,11 @@ package struct HashedLoss {
 
 extension Difference {
   /// Returns each objection of a proof with the changes that it explains, and then all the rest.
-  package func losses(by proof: Proof) -> [HashedLoss] {
+  ///
+  /// The rest names each key once, by a change that `isReplaced` does not rule out.
+  package func losses(by proof: Proof, isReplaced: (Change) -> Bool = { _ in false })
+    -> [HashedLoss]
+  {
     let objections = Proof.Clause.allCases.flatMap { clause in
       proof.objections(to: clause).map { ($0, clause) }
     }
@@ -38,9 +42,7 @@ extension Difference {
         names: objection.names
       )
     }
-    for position in losses.indices {
-      if case .unprovenSource = losses[position].subject { losses[position].keys = replacedKeys }
-    }
+    losses += [replacedKeys].compactMap { $0 }
     // A state that is put together from rows may be later than an entry that it does not show.
     let knowsOrder = proof.outcome(of: .base) == .holds
     var rest: [Change] = []
@@ -51,9 +53,9 @@ extension Difference {
         ?? objections.firstIndex { objection, _ in objection.explains(change, knowsOrder) }
       if let position { losses[position].changes.append(change) } else { rest.append(change) }
     }
-    var listed = Set(losses.flatMap(\.changes).map(\.key))
-    rest = rest.filter { listed.insert($0.key).inserted }
-    losses += Self.losses(of: rest)
+
+    var listed = Set(losses.flatMap(\.changes).filter { !isReplaced($0) }.map(\.key))
+    losses += Self.losses(of: rest.filter { !isReplaced($0) && listed.insert($0.key).inserted })
     for (bucket, names) in names where !names.isEmpty {
       let kind = losses.first { $0.subject == .bucket(bucket) }?.kind ?? .mayBeLost
       losses.append(HashedLoss(kind: kind, subject: .bucket(bucket), names: names))

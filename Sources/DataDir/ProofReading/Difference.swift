@@ -33,8 +33,8 @@ package struct Difference {
   package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
   /// Hashes of the keys that are served from a row which damage has touched.
   package private(set) var touchedKeys: Set<UInt64> = []
-  /// Hashes of the keys that the member's database has otherwise, if that may be a foreign one.
-  private(set) var replacedKeys: Set<UInt64> = []
+  /// The keys that the member's database has otherwise, if that may be a foreign one.
+  private(set) var replacedKeys: HashedLoss?
 
   /// Compares the result of a claim with the sources of its proof.
   ///
@@ -55,12 +55,13 @@ package struct Difference {
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
     touchedKeys = rows.touchedKeys
-    if let own = sources.first?.database,
-      result.mayBeForeign(own)
-    {
-      let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
-      replacedKeys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
-    }
+    guard let own = sources.first?.database,
+      result.mayBeForeign(own) || own.contradiction != nil && proof.outcome(of: .link) != .holds
+    else { return }
+    let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
+    let keys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
+    if keys.isEmpty { return }
+    replacedKeys = HashedLoss(kind: .doubtful, subject: .unprovenSource(own.path), keys: keys)
   }
 
   /// These have no revisions, so an older source counts only if the result may have lost some.

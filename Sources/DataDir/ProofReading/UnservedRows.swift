@@ -55,7 +55,7 @@ struct UnservedRows {
       return isForeign || !isOtherCopy(row) && !isReplaced(row)
     }
     // A compaction leaves no row of a deleted key.
-    let lacksAll = isRival && source.isOwn && database.isReadable
+    let lacksAll = isRival && isServed && database.isReadable
     let deleted = result.newest.all.filter { row in
       row.isPut && newest[row.content.key] == nil
         && (lacksAll || result.isTrusted(source) && database.hasCompacted(row))

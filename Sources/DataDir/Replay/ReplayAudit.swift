@@ -109,7 +109,8 @@ package struct ReplayAudit<Runner: WorkRunner> {
       (replay, finished) = try replayer.replay(
         parts,
         path: report.path,
-        showsContents: showsContents,
+        // The entry of the first difference tells where the WAL was cut.
+        showsContents: showsContents || report.logEnd?.isTruncated == true,
         early
       )
     } catch let error as ReplayError {

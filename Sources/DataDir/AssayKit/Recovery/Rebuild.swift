@@ -54,7 +54,9 @@ struct Rebuild {
       || !options.contains(where: \.suitsKubernetes)
     {
       // A member that has started on an empty directory has nothing to keep.
-      let isEmpty = offer.plan?.proof?.lastRevision ?? site.parts.backend?.revision ?? 1 <= 1
+      let isEmpty =
+        offer.plan?.proof?.lastRevision ?? site.parts.backend?.revision ?? 1 <= 1
+        || offer.grade == .unproven && areMembersUnused
       options.insert(contentsOf: try restore.options(), at: isEmpty ? 0 : options.count)
     }
     let others = joining(site, offer)
@@ -81,11 +83,20 @@ struct Rebuild {
     )
   }
 
+  /// Whether no member has a key, or a request of a client.
+  private var areMembersUnused: Bool {
+    survey.directories.allSatisfy { site in
+      outage.compared(site)?.member.isUnused == true
+        || site.parts.backend?.revision == 1 && site.parts.wal?.lastValidIndex ?? 0 == 0
+    }
+  }
+
   /// Why the members must not simply be started.
   private var cause: String {
-    let directories = survey.directories
-    if directories.allSatisfy({ outage.compared($0)?.member.isUnused == true }),
-      directories.contains(where: { $0.report.findings.contains { $0.problem == .snapshotAhead } })
+    if areMembersUnused,
+      survey.directories.contains(where: {
+        $0.report.findings.contains { $0.problem == .snapshotAhead }
+      })
     {
       return
         "etcd has begun a new, empty cluster in these directories, so verify again with a backup"

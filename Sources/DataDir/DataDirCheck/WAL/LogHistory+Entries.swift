@@ -18,6 +18,10 @@ extension LogHistory {
         checkTerm(run)
       }
     }
+    // Damage that is too short to hide an entry can still begin a misdirected write.
+    if isAfterDamage, run.firstIndex <= report.hardState?.commit ?? 0 {
+      report.entries.takeDamage()
+    }
     isAfterDamage = false
     let ordinal = entryCount + run.ordinal
     switch report.entries.take(

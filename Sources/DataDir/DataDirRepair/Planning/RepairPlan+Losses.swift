@@ -28,8 +28,10 @@ extension RepairPlan {
     proof?.outcome(of: .link) == .holds && proof?.entries.pieces.isEmpty == false
   }
 
-  /// Whether that WAL also leads to the last write that any file shows.
-  var isExactToEnd: Bool { isTiedToLog && proof?.outcome(of: .end) == .holds }
+  /// Whether that WAL also leads to the last write that any file shows, or that the operator wants.
+  var isExactToEnd: Bool {
+    isTiedToLog && (proof?.outcome(of: .end) == .holds || basis?.isVouchedFor == true)
+  }
 
   /// Whether both results serve the same keys with the same values.
   func hasSameKeys(as other: RepairPlan) -> Bool {

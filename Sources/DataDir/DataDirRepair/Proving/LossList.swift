@@ -24,10 +24,10 @@ struct LossList {
   static func losses(by proof: Proof, of claim: Claim, in pool: SourcePool) throws -> [DataLoss] {
     guard proof.grade != .whole else { return [] }
     let list = LossList(proof: proof, claim: claim, pool: pool)
-    let found = Difference(of: claim, by: proof, in: try pool.all()).losses(by: proof).map(
-      list.worded
-    )
-    let losses = try list.named(try list.withRangeDeletions(Self.joined(found)))
+    let difference = Difference(of: claim, by: proof, in: try pool.all())
+    let isReplaced = try list.rangeDeletions(over: difference.changes)
+    let found = difference.losses(by: proof, isReplaced: isReplaced).map(list.worded)
+    let losses = try list.named(try list.withRangeDeletions(Self.joined(found)), isReplaced)
     let all = try list.withAuthOff(losses) + list.keysWithoutLease(after: losses)
     return DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
   }
@@ -81,7 +81,10 @@ struct LossList {
       switch (objection.subject, claim.result.state) {
       case (.entries(let range), _) where objection.kind == .lost: indexes = range
       case (.otherHistory, _) where claim.setsLogAside: indexes = 0 ... .max
-      case (.revisions, .earlier(_, let index)): indexes = (index ?? claim.start.index) + 1 ... .max
+      // Of a state that is put together from rows, nothing tells which entries come after it.
+      case (.revisions, .earlier(_, let index))
+      where index != nil || proof.outcome(of: .base) == .holds:
+        indexes = (index ?? claim.start.index) + 1 ... .max
       case (_, _): return objection
       }
       let logs = try related.logs.map { try $0.log() }.filter { log in
@@ -102,8 +105,7 @@ struct LossList {
     }
   }
 
-  private func named(_ objections: [HashedLoss]) throws -> [DataLoss] {
-    let hashes = Set(objections.flatMap(\.allKeys))
+  private func names(of hashes: Set<UInt64>) throws -> [UInt64: [UInt8]] {
     var names = try SourceLookup(related).keys(hashes)
     let named = [related.own.path] + related.relatives.map(\.source.path)
     for source in try pool.all() where names.count < hashes.count && !named.contains(source.path) {
@@ -116,23 +118,37 @@ struct LossList {
         }
       }
     }
-    let (served, logs) = (
-      Set(proof.servedRows().map(\.content.key)), try related.logs.map { try $0.log() }
+    return names
+  }
+
+  /// Returns the test for changes that a range deletion has replaced; its entry has none of their keys.
+  private func rangeDeletions(over changes: [Difference.Change]) throws -> (Difference.Change) ->
+    Bool
+  {
+    let logs = try related.logs.map { try $0.log() }.filter {
+      $0.writes.contains { $0.kind == .range }
+    }
+    guard !logs.isEmpty else { return { _ in false } }
+    let names = try names(
+      of: Set(changes.map(\.key)).subtracting(proof.servedRows().map(\.content.key))
     )
-    // A range deletion does not name the keys whose changes it replaces.
-    func isDeleted(_ change: Difference.Change) -> Bool {
-      guard !served.contains(change.key), let key = names[change.key] else { return false }
+    let rivals = proof.objections(to: .dissent).filter { $0.kind == .lost }.compactMap(\.path)
+    return { [last = proof.lastRevision] change in
+      guard let key = names[change.key], !rivals.contains(change.path) else { return false }
       return switch change.place {
       case .row(let revision):
-        revision <= proof.lastRevision && logs.contains { $0.deletesRange(with: key, after: 0) }
+        revision <= last && logs.contains { $0.deletesRange(with: key, after: 0) }
       case .entry(let index): logs.contains { $0.deletesRange(with: key, after: index) }
       }
     }
+  }
+
+  private func named(_ objections: [HashedLoss], _ isReplaced: (Difference.Change) -> Bool) throws
+    -> [DataLoss]
+  {
+    let names = try names(of: Set(objections.flatMap(\.allKeys)))
     return objections.map { loss in
-      let isOfOtherHistory = if case .otherHistory = loss.subject { true } else { false }
-      let keys = loss.keys.union(
-        loss.changes.filter { isOfOtherHistory || !isDeleted($0) }.map(\.key)
-      )
+      let keys = loss.keys.union(loss.changes.filter { !isReplaced($0) }.map(\.key))
       return DataLoss(loss.kind, loss.subject, keys: keys.compactMap { names[$0] } + loss.names)
     }
   }

@@ -119,9 +119,10 @@ struct DissentClause {
   /// If etcd has started on a database that lacks rows, it has compared transactions with those.
   ///
   /// Clients may then have been told that a write succeeded which fails in the run. That takes a
-  /// start after the first such row was written, and each start begins a term.
+  /// start after the first such row was written, and each start begins a term. Beside other voters,
+  /// the outcome that counts is theirs.
   private func otherOutcomes() -> [Objection] {
-    guard let own = pool.own.database, own.isReadable, !isBase(own),
+    guard pool.claim.result.isAlone, let own = pool.own.database, own.isReadable, !isBase(own),
       let index = own.index, let moment = history.moments[index]
     else { return [] }
     let (stored, right) = (
@@ -137,11 +138,7 @@ struct DissentClause {
     guard let term = terms.min(), pool.run.entries.last?.term ?? 0 > term else { return [] }
     let idle = Set(pool.overlap.idlers.map(\.index))
     // A start applies the last entries of the term before it again.
-    let unexplained = Set(
-      pool.overlap.idlers.filter { pool.claim.result.isAlone && $0.isExplained != true }.map(
-        \.index
-      )
-    )
+    let unexplained = Set(pool.overlap.idlers.filter { $0.isExplained != true }.map(\.index))
     // No key has revision 1, so a comparison with it fails on any database.
     let failed = pool.run.writes.filter { write in
       let hasFailed = idle.contains(write.index) || history.isWithoutEffect(write.index)
