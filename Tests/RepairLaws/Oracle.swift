@@ -109,7 +109,11 @@ struct Oracle {
   ///
   /// An entry has it only if it shows that it made this row. That takes a log from the first write,
   /// or a put that nothing can have refused.
-  private func isUnseenDamage(_ value: Ledger.Value, of item: Ledger.Item) -> Bool {
+  private func isUnseenDamage(
+    _ value: Ledger.Value,
+    of item: Ledger.Item,
+    without leftOut: [String]
+  ) -> Bool {
     guard files.mayHaveChangedValues,
       let write = ledger.writes.first(where: { $0.state[item]?.revision == value.revision }),
       let right = write.state[item]?.bytes, right.count == value.bytes.count, right != value.bytes,
@@ -119,7 +123,8 @@ struct Oracle {
       traces.entries.contains(write.index) && write.index <= traces.wholeIndex && files.isLogSpared
       && (beginsWithFirstWrite || !write.isConditional && !couldRefuse)
     let isCopied = trial.sources.contains {
-      $0.relation == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
+      $0.relation == .own && !leftOut.contains($0.path)
+        && ledger.writes[$0.count].state[item]?.revision == value.revision
     }
     choices.tally("excused: a changed value without a copy", if: !isLogged && !isCopied)
     return !isLogged && !isCopied
@@ -174,7 +179,7 @@ struct Oracle {
       .filter { item in
         guard item.bucket == .key else { return true }
         if let value = outcome.served[item], value.revision == state[item]?.revision,
-          isUnseenDamage(value, of: item)
+          isUnseenDamage(value, of: item, without: outcome.leftOut)
         {
           return false
         }

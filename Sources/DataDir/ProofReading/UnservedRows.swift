@@ -49,7 +49,7 @@ struct UnservedRows {
       }
       // Revisions mean nothing in another history.
       let isForeign =
-        isRival
+        isRival && (row.isReached || isServed || !source.isOwn)
         && (row.sum.main > shared
           || row.sum.main > result.compaction && !result.proof.rows.has(row))
       return isForeign || !isOtherCopy(row) && !isReplaced(row)
