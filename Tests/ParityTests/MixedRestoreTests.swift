@@ -91,6 +91,7 @@ struct MixedRestoreTests {
     try cluster.run(command.1 + " --in-place --accept-loss")
     try cluster.start(2, options: Self.options)
     try cluster.waitForLeader(2)
-    #expect(try cluster.keys(2) == Set((1...9).map { "later\($0)" } + ["shared", "last"]))
+    let keys = try cluster.keys(2)
+    #expect(keys == Set((1...9).map { "later\($0)" } + ["shared", "last"]), "\(plan.summary)")
   }
 }

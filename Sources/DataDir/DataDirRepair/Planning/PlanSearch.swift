@@ -182,7 +182,8 @@ struct PlanSearch {
     let others =
       input.isAlone && !isSettled ? input.sources.filter { !$0.relative.mayShareLog } : []
     for database in try candidates.databases(of: others) {
-      try consider({ try $0.plan(with: database) }, needsTie: input.isOwnDatabaseUsable)
+      let needsTie = input.isOwnDatabaseUsable || least?.isExactToEnd == true
+      try consider({ try $0.plan(with: database) }, needsTie: needsTie)
     }
     // Of another host, single rows are fetched rather than the whole database.
     if !isSettled { try search(candidates.databasesOfPeers(areFar: true)) }
