@@ -15,16 +15,10 @@ struct ClusterAdviceTests {
       let path: String
       let verdict: String?
     }
-    struct Step: Decodable {
-      let command: String
-      let loses: String?
-    }
-    struct Fate: Decodable { let path, fate: String }
-    struct Comparison: Decodable { let recovery: Plan }
-    struct Plan: Decodable {
+    struct Plan {
       let summary: String
-      let fates: [Fate]
-      let steps: [Step]
+      let fates: [(path: String, fate: String)]
+      let steps: [(command: String, purpose: String, loses: String?)]
 
       /// Whether it tells the operator that the members go on with all their data.
       var promisesAll: Bool {
@@ -36,11 +30,18 @@ struct ClusterAdviceTests {
     }
 
     let targets: [Target]
-    let comparison: Comparison?
+    let plan: PrintedPlan
+
+    /// The plan; nil if it is not about a cluster.
+    var recovery: Plan? {
+      let fates = targets.map { (path: $0.path, fate: plan.fate(of: $0.path)) }
+      return plan.summary.isEmpty
+        ? nil : Plan(summary: plan.summary, fates: fates, steps: plan.changes)
+    }
 
     /// Whether no member must change; a torn tail is only a warning, and the plan cuts it off.
     var keepsAll: Bool {
-      guard let plan = comparison?.recovery, !plan.summary.contains("--alone") else { return false }
+      guard let plan = recovery, !plan.summary.contains("--alone") else { return false }
       let torn = targets.filter { $0.verdict == "warnings" }.map(\.path)
       return plan.fates.allSatisfy {
         $0.fate == "kept" || $0.fate == "repaired" && torn.contains($0.path)
@@ -100,7 +101,7 @@ struct ClusterAdviceTests {
     // The operator copies the directories that a repair needs from their hosts.
     let json = verified.output.replacing(/ssh:\/\/[^ `"]*\/c\/|\.digest/, with: "")
     let report = try JSONDecoder().decode(Report.self, from: Data(json.utf8))
-    let plan = report.comparison?.recovery
+    let plan = report.recovery
     choices.note("verify \(paths): \(plan?.summary ?? "no plan")")
     for name in outage.undamaged {
       let verdict = report.targets.first { $0.path == name }?.verdict
@@ -176,16 +177,16 @@ struct ClusterAdviceTests {
   @Test func `no plan starts a member whose files are not where etcd looks`() throws {
     let members = Repository.path("Fixtures/etcd-3.5-three-members")
     let desk = try Desk("cp -R '\(members)'/m? . && mv m1/member m1/member.before-repair")
-    let gone = try desk.run("assay verify m1 m2 m3")
+    let gone = try desk.run("assay verify -v m1 m2 m3")
     #expect(gone.status == 8 && gone.output.contains("Start m2 and m3"), "\(gone)")
-    let named = try desk.run("assay verify m1/member.before-repair m2 m3")
+    let named = try desk.run("assay verify -v m1/member.before-repair m2 m3")
     #expect(named.output.contains("move m1/member.before-repair to `member`"), "\(named)")
   }
 
   @Test func `a member whose only fault is a truncated WAL is not replaced`() throws {
     let members = Repository.path("Fixtures/etcd-3.5-three-members")
     let desk = try Desk("cp -R '\(members)'/m? . && truncate -s 135100 m1/member/wal/*.wal")
-    let run = try desk.run("assay verify m1 m2 m3")
+    let run = try desk.run("assay verify -v m1 m2 m3")
     #expect(run.status == 4 && !run.output.contains("member replace"), "\(run)")
     #expect(run.output.contains("assay repair m1 m2 m3 --in-place ||"), "\(run)")
   }
@@ -204,7 +205,7 @@ struct ClusterAdviceTests {
         "cp -R '\(members)'/m? . && \(damage) && for m in m?; do tar cf $m.tar $m; rm -r $m; done"
       )
       let output = try desk.run("assay verify m1.tar m2.tar m3.tar -w json").output
-      let plan = try JSONDecoder().decode(Report.self, from: Data(output.utf8)).comparison?.recovery
+      let plan = try JSONDecoder().decode(Report.self, from: Data(output.utf8)).recovery
       for step in try #require(plan).steps { #expect(try desk.run(step.command).status <= 1) }
       return desk
     }

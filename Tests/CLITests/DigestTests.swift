@@ -32,7 +32,7 @@ struct DigestTests {
   }
 
   @Test func `with a second copy, the printed repair brings the value back`() throws {
-    let report = try desk.run("cp -a r copy; \(changeValue); assay verify r x copy").output
+    let report = try desk.run("cp -a r copy; \(changeValue); assay verify -v r x copy").output
     let command = try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").output.1
     #expect(!command.contains("--accept-loss") && !report.contains("error   copy"), "\(report)")
     #expect(try desk.run(String(command)).output.contains("repaired in place"))

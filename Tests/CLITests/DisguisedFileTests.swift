@@ -48,11 +48,8 @@ struct DisguisedFileTests {
   private func command(for name: String) throws -> String {
     let run = try shell("\"$ASSAY\" verify -w json '\(name)'")
     guard run.status == 8 else {
-      let object = try JSONSerialization.jsonObject(with: Data(run.output.utf8))
-      let targets = (object as? [String: Any])?["targets"] as? [[String: Any]]
-      let findings = targets?.first?["findings"] as? [[String: Any]]
-      let repair = findings?.first?["repair"] as? [String: Any]
-      return try #require(repair?["command"] as? String)
+      let steps = try PrintedPlan(json: run.output).options.first?.steps.map(\.command)
+      return try #require(steps?.first { !$0.hasPrefix("assay member wait") })
     }
     #expect(run.errorLines.count == 1)
     let mark = try #require(run.errors.range(of: " it: "))

@@ -50,7 +50,7 @@ struct HostLawTests {
       try Outage.write(to: hosts.scratch.path("c"), arePeersSound: false, choices)
       // A member is mended and graded on its own host, and requests stay there. A digest has no keys.
       let steps: Set = [
-        "repair", "recovery", "summary", "steps", "source", "bestMember", "request", "grade",
+        "repair", "summary", "steps", "source", "request", "grade",
       ]
       let keys: Set = [
         "key", "observed", "expected", "unproven", "covered", "consequence", "row", "text",

@@ -29,7 +29,7 @@ struct HostTests {
     host: String,
     cause: String
   ) throws {
-    let run = try hosts.run("assay verify m1 ssh://chatty$PWD/m2 ssh://\(host)$PWD/m3")
+    let run = try hosts.run("assay verify -v m1 ssh://chatty$PWD/m2 ssh://\(host)$PWD/m3")
     #expect(run.status == 8 && run.errorLines.count == 1 && run.errors.contains(cause), "\(run)")
     #expect(run.output.contains("the same up to entry 798"), "\(run)")
     #expect(run.output.contains("what is missing here"), "\(run)")
@@ -37,10 +37,10 @@ struct HostTests {
 
   @Test func `a RemoteCommand of the configuration breaks neither the check nor the steps`() throws
   {
-    let report = try hosts.run("\(zeroPages); assay verify m1 ssh://commanded$PWD/m2 m3")
+    let report = try hosts.run("\(zeroPages); assay verify -v m1 ssh://commanded$PWD/m2 m3")
     #expect(report.status == 4, "\(report)")
     _ = try hosts.run(steps(of: report))
-    #expect(try hosts.run("assay verify m2").status == 0)
+    #expect(try hosts.run("assay verify -v m2").status == 0)
   }
 
   @Test(arguments: ["verify", "repair", "mvcc hash"])
@@ -50,13 +50,13 @@ struct HostTests {
   }
 
   @Test func `files that the login may not read lead to sudo`() throws {
-    let run = try hosts.run("chmod 0 m2; assay verify ssh://plain$PWD/m2; chmod 700 m2")
+    let run = try hosts.run("chmod 0 m2; assay verify -v ssh://plain$PWD/m2; chmod 700 m2")
     #expect(run.errors.contains("--remote-assay 'sudo assay'"), "\(run)")
   }
 
   @Test(arguments: ["-oProxyCommand=id", "a;b", "u@-x", "h:99999", ""])
   func `what is no name of a host never reaches ssh`(host: String) throws {
-    let run = try hosts.run("assay verify 'ssh://\(host)/x'")
+    let run = try hosts.run("assay verify -v 'ssh://\(host)/x'")
     #expect(run.status == 8 && run.errors.contains("not the name of a host"), "\(run)")
     #expect(try hosts.run("test ! -e bin/reached").status == 0)
   }
@@ -68,7 +68,9 @@ struct HostTests {
       #"printf '#!/bin/sh\necho $1 >> bin/reached; shift 2; exec "$@"\n' > bin/kubectl && chmod +x bin/kubectl"#
     let before = try hosts.run("assay mvcc get m2 --prefix ''")
     try #require(hosts.run("\(zeroPages) && mv m2 \(odd) && \(kubectl)").status == 0)
-    let report = try hosts.run("assay verify \(options) m1 ssh://cp2$PWD/\(odd) ssh://cp3$PWD/m3")
+    let report = try hosts.run(
+      "assay verify -v \(options) m1 ssh://cp2$PWD/\(odd) ssh://cp3$PWD/m3"
+    )
     #expect(report.status == 4)
     let done = try hosts.run("rm -f bin/reached; " + steps(of: report))
     #expect(done.status == 0 && done.output.contains("repaired in place"), "\(done)")
@@ -80,17 +82,17 @@ struct HostTests {
 
   @Test func `digests of members give steps that name the host and the path of each`() throws {
     let writing = "for m in m1 m2 m3; do assay digest --with-errors $m $m.digest; done"
-    let report = try hosts.run("\(zeroPages); \(writing) >/dev/null; assay verify m?.digest")
+    let report = try hosts.run("\(zeroPages); \(writing) >/dev/null; assay verify -v m?.digest")
     #expect(report.status == 4)
     #expect(try hosts.run(steps(of: report)).output.contains("repaired in place"))
-    #expect(try hosts.run("test -s bin/reached && assay verify m1 m2 m3").status == 0)
+    #expect(try hosts.run("test -s bin/reached && assay verify -v m1 m2 m3").status == 0)
   }
 
   @Test func `the digest of a damaged member proves no row, and replaces no file`() throws {
     try #require(hosts.run("assay digest m2 sound && cp -a m2 copy && \(zeroPages)").status == 0)
     #expect(try hosts.run("assay digest --with-errors m2 sound").status == 8)
     #expect(try hosts.run("assay digest --with-errors m2 hurt").status == 4)
-    let run = try hosts.run("assay verify copy hurt")
+    let run = try hosts.run("assay verify -v copy hurt")
     #expect(run.status == 8 && run.errors.contains("it is of files with errors"), "\(run)")
   }
 
@@ -100,11 +102,11 @@ struct HostTests {
     )
     #expect(run.status == 16 && run.errors.contains("run this on cp"), "\(run)")
     #expect(try hosts.run("assay repair ssh://cp$PWD/m2 --output new").status == 1)
-    #expect(try hosts.run("diff -r m2 before && assay verify new").status == 0)
+    #expect(try hosts.run("diff -r m2 before && assay verify -v new").status == 0)
   }
 
   @Test func `a comparison moves no key, and some bytes for each row and entry`() throws {
-    #expect(try hosts.run("assay verify m1 ssh://counted$PWD/m2").status == 0)
+    #expect(try hosts.run("assay verify -v m1 ssh://counted$PWD/m2").status == 0)
     let moved = try Data(contentsOf: URL(fileURLWithPath: hosts.scratch.path("bin/received")))
     #expect((798 * 8..<798 * 50 + 10_000).contains(moved.count))
     #expect(moved.firstRange(of: Data("obj-".utf8)) == nil)
@@ -124,6 +126,6 @@ struct HostTests {
 
   @Test func `a backup gets its digest in the same run`() throws {
     #expect(try hosts.run("assay snap backup m2 new.db --digest new.digest").status == 0)
-    #expect(try hosts.run("assay verify m2 new.digest").output.contains("new.digest proves"))
+    #expect(try hosts.run("assay verify -v m2 new.digest").output.contains("new.digest proves"))
   }
 }

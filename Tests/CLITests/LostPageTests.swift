@@ -32,7 +32,7 @@ struct `what repair makes of lost pages` {
       large:
         "cp -R '\(restored)' r && dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
     )
-    #expect(try !desk.run("assay verify r").output.contains("D6"))
+    #expect(try !desk.run("assay verify -v r").output.contains("D6"))
     #expect(try writeConsistentState(of: "r", desk) == 6378)
     let before = try keys(of: "backup.db --revision 6378", desk)
     #expect(try keys(of: "state", desk) == before)
@@ -51,7 +51,7 @@ struct `what repair makes of lost pages` {
     let wrong = served.filter { last[$0] != $1 }.keys
     #expect(!wrong.isEmpty && Set(stale).isSuperset(of: wrong))
     #expect(Set(stale) == Set(served.filter { $1 < 6405 }.keys))
-    #expect(try desk.run("assay verify r").output.contains("--consistent"))
+    #expect(try desk.run("assay verify -v r").output.contains("--consistent"))
   }
 
   /// Page 102 is a leaf below the compaction, where any revision may be missing; 8 is the branch.

@@ -20,7 +20,7 @@ struct MixedMembersTests {
   @Test(arguments: ["m1 m2 m3", "m2 m1 b3.db"])
   func `a fork that only a third source shows is no lagging member`(paths: String) throws {
     let desk = try desk("forked")
-    let plan = try desk.run("assay verify \(paths)").output
+    let plan = try desk.run("assay verify -v \(paths)").output
     #expect(plan.hasPrefix("the cluster has split") && !plan.contains("\nPlan "), "\(plan)")
     for first in ["m1", "m2"] { #expect(plan.contains("`assay repair \(first) "), "\(plan)") }
   }
@@ -50,14 +50,14 @@ struct MixedMembersTests {
   }
 
   @Test func `the databases of an earlier cluster do not make a healthy member stale`() throws {
-    let plan = try desk("founded-again").run("assay verify m1 m2 m3").output
+    let plan = try desk("founded-again").run("assay verify -v m1 m2 m3").output
     #expect(plan.contains("Let m2 go on alone") && !plan.contains("lacks entries 60 to"), "\(plan)")
   }
 
   @Test func `a database from before a restore does not continue with a purged WAL`() throws {
     let desk = try desk("purged")
     #expect(try desk.run("assay repair m1 m2 m3 --output new").status == 4)
-    let plan = try desk.run("assay verify m1 m2 m3").output
+    let plan = try desk.run("assay verify -v m1 m2 m3").output
     #expect(plan.contains("m1 and m2 have different histories"), "\(plan)")
     #expect(plan.contains("LOSES perhaps the keys as m1 has them"), "\(plan)")
   }

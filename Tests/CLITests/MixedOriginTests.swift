@@ -74,7 +74,7 @@ struct MixedOriginTests {
       "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? . && "
         + "cp '\(Repository.path("Fixtures/etcd-3.5"))'/member/snap/db m1/member/snap"
     )
-    let run = try desk.run("assay verify m1 m2 m3")
+    let run = try desk.run("assay verify -v m1 m2 m3")
     #expect(run.status == 4 && run.output.contains("has 3 voters"), "\(run)")
     #expect(
       run.output.contains("Start m2 and m3, then replace m1")
@@ -91,7 +91,7 @@ struct MixedOriginTests {
   @Test func `members that are older than a backup are not told to start`() throws {
     let desk = try Desk(MixedOutage.unpack("three"))
     let command = "assay repair m1 m2 m3 later.db --alone"
-    for verb in ["verify", "repair"] {
+    for verb in ["verify -v", "repair"] {
       let run = try desk.run("assay \(verb) m1 m2 m3 later.db")
       #expect(run.status == 4 && run.output.contains(command), "\(run)")
     }
@@ -106,12 +106,12 @@ struct MixedOriginTests {
 
   @Test func `a newer backup without a common row is offered, and never passed over`() throws {
     let desk = try Desk(MixedOutage.unpack("rolled"))
-    let run = try desk.run("assay verify old compacted.db")
+    let run = try desk.run("assay verify -v old compacted.db")
     #expect(run.status == 4)
     let command = try #require(run.output.firstMatch(of: /`(assay snap restore[^`]*)`/)).1
     #expect(try desk.run(String(command)).status == 0)
     #expect(try desk.keys(of: "NEW") == desk.run("cat compacted.tsv").output)
-    let text = try desk.run("rm -r old/member/wal; assay verify old compacted.db").output
+    let text = try desk.run("rm -r old/member/wal; assay verify -v old compacted.db").output
     #expect(text.contains("assay repair old compacted.db --in-place"), "\(text)")
   }
 
@@ -176,7 +176,7 @@ struct MixedOriginTests {
     option: String
   ) throws {
     let desk = try Desk(MixedOutage.unpack(folder))
-    let text = try desk.run("assay verify \(paths)").output
+    let text = try desk.run("assay verify -v \(paths)").output
     #expect(
       text.contains("assay repair m") && !text.contains(/(Plan|Option 1) .*: restore/),
       "\(text)"

@@ -33,7 +33,7 @@ struct PlanTests {
     for (paths, count) in [("m1 --alone", 1), ("m1 m2 m3", 3)] {
       let commands = try #require(try plan(desk, paths).options.first).steps.map(\.command)
       #expect(commands.contains { $0.contains(/^assay repair m1 .*--alone/) }, "\(commands)")
-      #expect(commands.count { $0.hasPrefix("assay member replace") } == count - 1)
+      #expect(Set(commands.filter { $0.hasPrefix("assay member replace") }).count == count - 1)
       let last = try #require(commands.last)
       #expect(
         last.hasPrefix("assay member wait --endpoints=")
@@ -46,7 +46,7 @@ struct PlanTests {
   @Test func `text, JSON and page have the same options and commands`() throws {
     let desk = try Desk(Self.hasTwoResults)
     let options = try plan(desk, "m1 m2 m3").options
-    let text = PrintedPlan.options(in: try desk.run("assay verify m1 m2 m3 --html p").output)
+    let text = PrintedPlan.options(in: try desk.run("assay verify -v m1 m2 m3 --html p").output)
     let page = try desk.run("cat p").output.replacing(/&#(\d+);/) {
       String(UnicodeScalar(UInt8($0.1) ?? 63))
     }
@@ -85,7 +85,10 @@ struct PlanTests {
     let desk = try Desk("\(Self.three) && assay member set-aside m1")
     for paths in ["m1", "m1 m2 m3"] {
       let commands = try plan(desk, paths).options.flatMap(\.steps).map(\.command)
-      #expect(commands.count { $0.hasPrefix("assay member replace m1 ") } == 1, "\(commands)")
+      #expect(
+        Set(commands.filter { $0.hasPrefix("assay member replace m1 ") }).count == 1,
+        "\(commands)"
+      )
     }
   }
 }

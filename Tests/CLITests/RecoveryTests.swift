@@ -9,7 +9,7 @@ extension Desk {
   ///
   /// These are the starts by hand and the checks, which `WholePlanTests` runs.
   func steps(_ arguments: String) throws -> [String] {
-    try run("assay verify \(arguments)").output.split(separator: "\n")
+    try run("assay verify -v \(arguments)").output.split(separator: "\n")
       .filter { $0.firstMatch(of: /^  [a-z]/) != nil }.filter {
         !$0.hasPrefix("  nohup ") && !$0.hasPrefix("  assay member wait --endpoints")
       }
@@ -36,9 +36,10 @@ struct RecoveryTests {
 
   @Test func `a member on a new disk is named in its command, and is no history`() throws {
     let desk = try Desk("\(three) && rm -r m3 && mkdir -p disk/lost+found")
-    #expect(try desk.run("assay verify m1 m2 disk").output.contains("replace disk --name m3"))
+    #expect(try desk.run("assay verify -v m1 m2 disk").output.contains("replace disk --name m3"))
     #expect(try desk.run("assay repair m1 m2 disk").errors.contains("leave it out"))
-    let text = try desk.run("mkdir -p m3/member/wal m3/member/snap; assay verify m1 m2 m3").output
+    let text = try desk.run("mkdir -p m3/member/wal m3/member/snap; assay verify -v m1 m2 m3")
+      .output
     #expect(text.contains("\none history\n"))
     #expect(text.contains("assay repair m3 m1 m2"))
     #expect(!text.contains("member replace"))
@@ -51,7 +52,7 @@ struct RecoveryTests {
         + " --initial-cluster m1=$U --initial-advertise-peer-urls $U"
         + " && dd if=/dev/zero of=r/member/snap/db bs=4096 count=2 conv=notrunc"
     )
-    let text = try desk.run("assay verify r backup.db").output
+    let text = try desk.run("assay verify -v r backup.db").output
     #expect(text.contains("backup.db  lacks all that was written after revision 6414"), "\(text)")
   }
 

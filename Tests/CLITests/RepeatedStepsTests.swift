@@ -43,7 +43,7 @@ struct RepeatedStepsTests {
           .status == 0
       )
     }
-    let run = try desk.run("assay verify m1 m2 m3")
+    let run = try desk.run("assay verify -v m1 m2 m3")
     #expect(
       run.output.contains("may have what is lost") && run.output.contains("m1/member.old"),
       "\(run)"
@@ -51,7 +51,7 @@ struct RepeatedStepsTests {
     // Later, m2 has the entries of the running cluster; the same step must not set them aside.
     let setAside = try command("assay member set-aside m2", in: run)
     try #require(try desk.run("\(setAside) && \(setAside)").status == 0)
-    #expect(try desk.run("assay verify m2").errors.contains("rmdir m2/member/snap/db"))
+    #expect(try desk.run("assay verify -v m2").errors.contains("rmdir m2/member/snap/db"))
     let again = try desk.run("rm -r m2/member && cp -R m3/member m2 && \(setAside)")
     #expect(again.status == 4, "\(again)")
     #expect(try desk.run("cmp m2/member/snap/db m3/member/snap/db").status == 0)
@@ -59,10 +59,10 @@ struct RepeatedStepsTests {
 
   @Test func `a member without any data is not healthy beside a backup with keys`() throws {
     let desk = try Desk("rm -r d/member/wal d/member/snap/*")
-    let run = try desk.run("assay verify d backup.db")
+    let run = try desk.run("assay verify -v d backup.db")
     let restore = try #require(run.output.firstMatch(of: /`(assay snap restore [^`]*)`/), "\(run)")
     #expect(run.status == 4)
-    #expect(try desk.run("\(restore.1) && assay verify NEW").status == 0)
+    #expect(try desk.run("\(restore.1) && assay verify -v NEW").status == 0)
   }
 
   @Test func `the file that an interrupted exchange leaves is explained`() throws {

@@ -24,7 +24,7 @@ struct StepsTests {
     let desk = try Desk("\(zeroMetaPages) && \(unit(for: "d"))")
     let pasted = try desk.run(
       "{ echo 'systemctl() { echo \"systemctl $*\"; test $1 != \(failing); }'; "
-        + "assay verify --deployment env | grep '^  [a-z#()]' | grep -v 'wait --endpoints'; echo 'echo status $?'; } > pasted; "
+        + "assay verify -v --deployment env | grep '^  [a-z#()]' | grep -v 'wait --endpoints'; echo 'echo status $?'; } > pasted; "
         + "PATH=${ASSAY%/*}:$PATH \(shell) < pasted | grep -e ^systemctl -e ^status; ls d"
     )
     let whole = "systemctl start store --no-block\nstatus 0\nmember\nmember.before-repair\n"
@@ -41,13 +41,13 @@ struct StepsTests {
   @Test func `the name of a unit is not guessed`() throws {
     let desk = try Desk("\(cutLog) && echo ETCD_DATA_DIR=$PWD/m2 > env")
     let steps = try desk.steps("--deployment env").map { $0.split(separator: " ").prefix(3) }
-    #expect(steps.map(\.first) == ["assay", "assay", "rmdir"])
-    #expect(try desk.run("assay verify --deployment env").output.contains("--unit"))
+    #expect(steps.map(\.first) == ["assay", "assay", "rmdir", "assay"])
+    #expect(try desk.run("assay verify -v --deployment env").output.contains("--unit"))
     #expect(try desk.run("assay member replace --deployment env --yes").status == 16)
   }
 
   @Test(arguments: ["k3s", "rke2"])
-  func `a server of Rancher is stopped and started by its own unit`(product: String) throws {
+  func `a server of Rancher is stopped and started by its operator`(product: String) throws {
     try requireYAML()
     let directory = "\(product)/server/db/etcd"
     let desk = try Desk(
@@ -56,11 +56,7 @@ struct StepsTests {
         + "printf '%s\\n' [Service] 'ExecStart=/bin/\(product) server' > units/own.service"
     )
     let steps = try desk.steps("--deployment \(directory)/config")
-    #expect(
-      steps.first == "systemctl stop own" && steps.last == "systemctl start own --no-block",
-      "\(steps)"
-    )
-    #expect(steps.contains { $0.hasSuffix("rke2-killall.sh") } == (product == "rke2"))
+    #expect(!steps.contains { $0.contains(/systemctl|killall/) }, "\(steps)")
     for steps in [steps, try desk.steps(directory)] {
       #expect(steps.contains { $0.hasPrefix("assay member replace") })
       #expect(!steps.contains { $0.hasPrefix("etcd") || $0.hasPrefix("rmdir") })
@@ -69,12 +65,12 @@ struct StepsTests {
 
   @Test func `the member of a deployment is verified beside any other directory`() throws {
     let desk = try Desk("\(cutLog) && printf '%s\\n' ETCD_NAME=m2 ETCD_DATA_DIR=$PWD/m2 > env")
-    #expect(try desk.run("assay verify m1").status == 0)
-    #expect(try desk.run("assay verify --deployment env m1").status == 4)
+    #expect(try desk.run("assay verify -v m1").status == 0)
+    #expect(try desk.run("assay verify -v --deployment env m1").status == 4)
     #expect(try desk.run("assay repair --deployment env m1").status == 4)
     // A copy of the member stands for it, but the directory of another member does not.
-    #expect(try desk.run("mv m2 copy; assay verify --deployment env copy").status == 4)
-    #expect(try desk.run("assay verify --deployment env m1").status == 8)
+    #expect(try desk.run("mv m2 copy; assay verify -v --deployment env copy").status == 4)
+    #expect(try desk.run("assay verify -v --deployment env m1").status == 8)
   }
 
   @Test
@@ -86,10 +82,10 @@ struct StepsTests {
         + " && printf 'A=\\351\\n' > units/store.service.d/a.conf"
     )
     for paths in ["", "m1"] {
-      let run = try desk.run("assay verify --unit store \(paths)")
+      let run = try desk.run("assay verify -v --unit store \(paths)")
       #expect(run.status == 8 && run.errors.contains("name PATH"), "\(run)")
     }
-    #expect(try desk.run("assay verify --unit store m2").status == 0)
+    #expect(try desk.run("assay verify -v --unit store m2").status == 0)
   }
 
   @Test(arguments: [("3.4.23-0", 4), ("3.5.16-0", 0), ("latest", 0)])
@@ -101,7 +97,7 @@ struct StepsTests {
     let pod =
       "{kind: Pod, spec: {containers: [{name: etcd, image: 'etcd:\(tag)', args: [--data-dir=/in],"
       + " volumeMounts: [{name: v, mountPath: /in}]}], volumes: [{name: v, hostPath: {path: $PWD/d}}]}}"
-    let run = try Desk("echo \"\(pod)\" > pod.yaml").run("assay verify --deployment pod.yaml")
+    let run = try Desk("echo \"\(pod)\" > pod.yaml").run("assay verify -v --deployment pod.yaml")
     #expect(run.status == status && !run.output.contains("assay repair"), "\(run)")
     #expect(run.output.contains("etcd 3.4: refuses to start") == (status == 4), "\(run)")
   }
@@ -110,9 +106,9 @@ struct StepsTests {
     let desk = try Desk(
       "mv d/member/wal w && printf '%s\\n' ETCD_DATA_DIR=$PWD/d 'ETCD_WAL_DIR=$FAST/w' > env"
     )
-    let run = try desk.run("assay verify --deployment env")
+    let run = try desk.run("assay verify -v --deployment env")
     #expect(run.status == 8 && run.errors.contains("give --wal-dir"), "\(run)")
-    #expect(try desk.run("assay verify --deployment env --wal-dir w").status == 0)
+    #expect(try desk.run("assay verify -v --deployment env --wal-dir w").status == 0)
   }
 
   @Test(arguments: [
@@ -122,14 +118,14 @@ struct StepsTests {
   ])
   func `a printed path in an archive can be verified`(packing: String) throws {
     let desk = try Desk(large: "\(packing) && rm -r b")
-    let asked = try desk.run("assay verify a.tgz")
+    let asked = try desk.run("assay verify -v a.tgz")
     let command = try #require(asked.errors.firstMatch(of: /assay verify a\.tgz\/.*/)).output
     #expect(try desk.run(String(command)).status == 0)
   }
 
   @Test func `the printed command unpacks an archive with a colon in its name`() throws {
     let desk = try Desk("tar cf ./12:30.tar d && rm -r d")
-    let remark = try desk.run("assay verify 12:30.tar").errors
+    let remark = try desk.run("assay verify -v 12:30.tar").errors
     let command = try #require(remark.firstMatch(of: /mkdir .*/)).output
     #expect(try desk.run("\(command) && test -f 12:30/d/member/snap/db").status == 0)
   }
@@ -146,7 +142,7 @@ struct StepsTests {
         + " && touch k/kube-apiserver.yaml.stopped k/manifests/other.yaml"
     )
     let run = try desk.run(
-      "assay verify --deployment $PWD/k/manifests/etcd.yaml | grep '^  [a-z#()]' > pasted; "
+      "assay verify -v --deployment $PWD/k/manifests/etcd.yaml | grep '^  [a-z#()]' > pasted; "
         + "PATH=${ASSAY%/*}:$PATH sh < pasted > out; ls k/manifests"
     )
     #expect(run.output == "etcd.yaml\nkube-apiserver.yaml\nother.yaml\n", "\(run)")

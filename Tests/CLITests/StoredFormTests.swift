@@ -178,7 +178,7 @@ struct StoredFormTests {
 
   @Test func `a path that begins with a dash is printed so that it can be pasted`() throws {
     let damage = "dd if=/dev/zero of=etcd/member/snap/db bs=4096 count=2 conv=notrunc"
-    let report = try shell("\(damage) && mv etcd ./-d && \"$ASSAY\" verify -- -d").output
+    let report = try shell("\(damage) && mv etcd ./-d && \"$ASSAY\" verify -v -- -d").output
     let words = try #require(report.firstMatch(of: /\n +assay (repair [^|\n]*)/)).output.1
     #expect(try shell("\"$ASSAY\" \(words)").status == 1)
   }

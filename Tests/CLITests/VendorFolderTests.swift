@@ -31,7 +31,7 @@ struct VendorFolderTests {
     let desk = try Desk(folder)
     let nightly = try desk.run("assay verify -q --max-age 26h --max-key-drop 0 b")
     #expect(nightly == Run(status: 0, output: "", errors: ""))
-    let run = try desk.run("assay verify d b")
+    let run = try desk.run("assay verify -v d b")
     #expect(run.status == 0 && run.output.contains(/(?m)^b\/.*snapshot.*:$/), "\(run)")
     #expect(try desk.run("assay repair d b").status == 0)
   }
@@ -93,10 +93,10 @@ struct VendorFolderTests {
     let desk = try Desk(
       "\(Self.plain) && cp backup.db b/tuesday.db && \(Self.damage("b/tuesday.db"))"
     )
-    let run = try desk.run("assay verify \(words)")
+    let run = try desk.run("assay verify -v \(words)")
     #expect(run.status == 4 && !run.output.contains("--skip-hash-check"), "\(run)")
     let command = try #require(run.output.firstMatch(of: /assay snap restore b\/monday.db .*/))
-    #expect(try desk.run("\(command.output) && assay verify restored.etcd").status == 0)
+    #expect(try desk.run("\(command.output) && assay verify -v restored.etcd").status == 0)
   }
 
   @Test func `an empty backup leads to the sound one before it`() throws {

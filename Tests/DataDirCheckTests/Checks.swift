@@ -42,7 +42,21 @@ func recovered(
   return try Recovery(of: reports, comparison: comparison, setting)
 }
 
-/// Verifies one path in memory, and gives its findings their steps.
+/// Verifies one path in memory, and returns the steps of its plan that need no server.
+func advice(_ files: [String: [UInt8]], _ path: String = "", replays: Bool = false) throws
+  -> [RecoveryStep]
+{
+  try recovered(files, [path], replays: replays).plan.changes
+}
+
+extension RecoveryPlan {
+  /// The steps of the first option, without the starts on old files and the checks that follow them.
+  var changes: [RecoveryStep] {
+    steps.filter { !$0.purpose.restartsByHand && $0.purpose != .waitUntilServing }
+  }
+}
+
+/// Verifies one path in memory, and returns the report as the plan leaves it.
 func advised(_ files: [String: [UInt8]], _ path: String = "", replays: Bool = false) throws
   -> TargetReport
 {

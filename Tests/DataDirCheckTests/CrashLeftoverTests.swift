@@ -62,7 +62,7 @@ struct CrashLeftoverTests {
     image.records.removeLast(3)
     let findings = try verify(image.files())
     #expect(findings.filter { $0.severity == .error }.map(\.problem.id) == ["C1"])
-    let commands = try advised(image.files()).findings.flatMap(\.steps).map(\.command.text)
+    let commands = try advice(image.files()).map(\.command.text)
     #expect(commands.filter { $0.contains("snap.damaged") } == [])
   }
 

@@ -1,3 +1,4 @@
+import AssayKit
 import BoltFormat
 import ByteCoding
 import DamageRecipes
@@ -34,26 +35,27 @@ struct VerdictTests {
 
   @Test(arguments: [30, 100, 250])
   func `a truncated WAL is never called safe`(byteCount: Int) throws {
-    let report = try advised(files { $0.removeLast($0.count - end($0) + byteCount) }, "")
+    let truncated = files { $0.removeLast($0.count - end($0) + byteCount) }
+    let report = try advised(truncated)
     let cut = try #require(report.findings.first { $0.problem.id == "W8" }, "\(report.lines)")
     #expect(cut.problem == .truncated && cut.severity == .error)
-    #expect(cut.steps.firstAction?.lossText != nil)
+    #expect(try advice(truncated).first(where: \.isRepair)?.lossText != nil)
     #expect(!report.start.contains { $0.outcome == .servesAll })
   }
 
   @Test func `a log is begun anew after the database, and what that loses is named`() throws {
     let later = files { $0[end($0) - 300] ^= 1 }
-    let cut = try #require(try advised(later, "").groups.first)
+    let cut = try advice(later)
     #expect(
-      cut.steps.map(\.command.text) == [
+      cut.map(\.command.text) == [
         "assay member wait /", "assay repair / --in-place --accept-loss",
       ]
     )
-    #expect(cut.steps.last?.lossText?.hasPrefix("entr") == true, "\(cut.steps)")
+    #expect(cut.last?.lossText?.hasPrefix("entr") == true, "\(cut)")
     let earlier = files { $0[2000] ^= 1 }
-    let whole = try #require(try advised(earlier, "").groups.first)
+    let whole = try advice(earlier)
     #expect(
-      whole.steps.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
+      whole.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
     )
   }
 
@@ -73,7 +75,7 @@ struct VerdictTests {
     var files = Self.slow.files
     files[name] = files.removeValue(forKey: EtcdDirectory.segmentPath)
     let report = try advised(files, "")
-    let steps = report.groups.first?.steps.map(\.command.text)
+    let steps = try advice(files).map(\.command.text)
     #expect(steps == ["assay member wait /", "assay repair / --in-place"], "\(report.lines)")
   }
 
@@ -154,7 +156,7 @@ struct VerdictTests {
     #expect(own.assumptions == [.forcedNewCluster])
     #expect(report.groups.map(\.first.problem.title) == [recipe.problem.title], "\(report.lines)")
     #expect(
-      report.groups[0].steps.map { $0.command.text.hasSuffix(" --force-new-cluster") } == [true]
+      try advice(recipe.files()).map { $0.command.text.hasSuffix(" --force-new-cluster") } == [true]
     )
   }
 
@@ -167,15 +169,12 @@ struct VerdictTests {
   }
 
   @Test func `only a torn tail is said to cost nothing after a power cut`() throws {
-    let corrupt = try advised(files { $0[end($0) - 300] ^= 1 })
-    #expect(corrupt.groups.first?.steps.isEmpty == false)
-    #expect(corrupt.findings.flatMap(\.steps).contains { !$0.losses.isEmpty })
+    #expect(try advice(files { $0[end($0) - 300] ^= 1 }).contains { !$0.losses.isEmpty })
   }
 
   @Test func `only a NOSPACE alarm is answered by making space`() throws {
     let alarms = DamageRecipe.all.filter { $0.problem.traits.contains(.isAlarm) }
-    let answered = try alarms.flatMap { try advised($0.files()).findings }
-      .filter { $0.steps.contains { $0.purpose == .disarm } }
+    let answered = try alarms.filter { try advice($0.files()).contains { $0.purpose == .disarm } }
     #expect(alarms.count > 1 && Set(answered.map(\.problem)) == [.noSpaceAlarm])
   }
 
@@ -183,9 +182,10 @@ struct VerdictTests {
     var image = EtcdImage(.sample())
     image.zeroPageCount = 8
     let whole = BackupTrailer.sealed(image.encoded)
-    let report = try advised(["backup.db": Array(whole.dropLast(32 + 700))], "backup.db")
+    let files = ["backup.db": Array(whole.dropLast(32 + 700))]
+    let report = try advised(files, "backup.db")
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1, "\(report.lines)")
-    let commands = report.groups[0].steps.map(\.command.text)
+    let commands = try advice(files, "backup.db").map(\.command.text)
     #expect(commands.contains("truncate -s \(whole.count - 32) backup.db.whole"), "\(report.lines)")
   }
 
@@ -208,7 +208,7 @@ struct VerdictTests {
     directory.image.rows = history.rows
     let report = try advised(directory.files, "")
     #expect(report.count(.error) > 0)
-    for step in report.findings.flatMap(\.steps) where step.purposeText.contains("from the WAL") {
+    for step in try advice(directory.files) where step.purposeText.contains("from the WAL") {
       let named = Set(step.losses.flatMap(\.keys))
       #expect((0..<80).allSatisfy { named.contains(Array("/lost/\($0)".utf8)) })
       #expect(step.command.text.hasSuffix(" --accept-loss"))
@@ -220,19 +220,20 @@ struct VerdictTests {
     image.set("meta", MetaKey.consistentIndex.rawValue, bigEndian(9))
     let group = try #require(try advised(image.files(), "/", replays: true).groups.first)
     #expect(group.first.problem == .indexBehindRows)
+    let steps = try advice(image.files(), "/", replays: true)
     #expect(
-      group.steps.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
+      steps.map(\.command.text) == ["assay member wait /", "assay repair / --in-place"]
     )
-    #expect(group.steps.first?.lossText == nil)
+    #expect(steps.allSatisfy { $0.lossText == nil })
   }
 
   @Test func `a torn first write of the database is set aside, and a cut later one is not`() throws
   {
     let new = (0...1).flatMap(newMetaPage)
-    let steps = try advised(["d/member/snap/db": new], "d").groups.first?.steps ?? []
+    let steps = try advice(["d/member/snap/db": new], "d")
     #expect(steps.dropFirst().map(\.purpose) == [.setEmptyAside, .allowFirstStart])
     let used = Array(EtcdImage(.sample()).encoded.prefix(8192))
-    let others = try advised(["d/member/snap/db": used], "d").findings.flatMap(\.steps)
+    let others = try advice(["d/member/snap/db": used], "d")
     #expect(!others.contains { $0.purpose.setsAside })
   }
 

@@ -184,10 +184,9 @@ struct RancherTests {
     let found = try #require(
       Deployment.all(of: Deployments.Host(), on: host(product.rawValue)).first
     )
-    #expect(found.product == product && found.supervisor == .systemd(unit: "own"))
+    #expect(found.product == product && found.supervisor == nil)
     #expect(found.untriedSteps(in: Self.directory)?.caution.contains(product.title) == true)
-    let kills = found.stopCommands.contains(["env", "RKE2_DATA_DIR=/mnt/data", "rke2-killall.sh"])
-    #expect(kills == (product == .rke2))
+    #expect(found.stopCommands == [] && found.startCommand == nil)
     #expect(product.reset(of: Self.directory).text.hasSuffix("--server='' --data-dir /mnt/data"))
   }
 

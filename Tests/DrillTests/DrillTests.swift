@@ -16,7 +16,7 @@ private let peers = ProcessInfo.processInfo.environment["ASSAY_PEERS"]
 )
 struct DrillTests {
   private static let list = "kubectl get -n shop secret,cm,deploy -o name --request-timeout=5s"
-  private static let verify = "assay verify --deployment n1/manifests/etcd.yaml"
+  private static let verify = "assay verify -v --deployment n1/manifests/etcd.yaml"
   private static let (database, log) = ("n1/data/member/snap/db", "n1/data/member/wal/*.wal")
 
   /// Starts a control plane with some objects; returns their list.

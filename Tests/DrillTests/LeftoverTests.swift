@@ -19,7 +19,7 @@ struct LeftoverTests {
     try cluster.run(
       "systemctl stop m3; dd if=/dev/zero of=m3/member/snap/db bs=4096 count=2 conv=notrunc; echo ETCD_FORCE_NEW_CLUSTER=true >> m3.env"
     )
-    let report = try cluster.attempt("assay verify --deployment m3.env")
+    let report = try cluster.attempt("assay verify -v --deployment m3.env")
     #expect(report.errors.contains("--force-new-cluster"), "\(report)")
     try #require(report.output.contains("systemctl start m3 --no-block"), "\(report)")
     try cluster.run(pastedSteps(of: report.output))

@@ -33,7 +33,7 @@ struct ReplacementTests {
     try cluster.damage()
     // With these flags, an empty member would start a cluster of its own.
     try cluster.run("sed -i 's/^ETCD_INITIAL_CLUSTER=.*m3=/ETCD_INITIAL_CLUSTER=m3=/' m3.env")
-    let steps = pastedSteps(of: try cluster.attempt("assay verify --deployment m3.env").output)
+    let steps = pastedSteps(of: try cluster.attempt("assay verify -v --deployment m3.env").output)
       .replacing("ENDPOINT ", with: cluster.clientURL(1) + " ")
     let state = "find m3 m3.env calls -type f | sort | xargs cksum"
     let files = try cluster.run(state)
@@ -164,7 +164,7 @@ struct ReplacementTests {
     #expect(ofOther.status == 4 && ofOther.errors.contains("of one member"), "\(ofOther)")
     #expect(try cluster.members() == before)
     // Both `verify` and the refusal say what then helps.
-    let report = try cluster.attempt("assay verify m1 m3 m2").output
+    let report = try cluster.attempt("assay verify -v m1 m3 m2").output
     #expect(
       [report, ofOther.errors].allSatisfy { $0.contains("`assay member set-aside") },
       "\(report)"
@@ -200,7 +200,7 @@ struct ReplacementTests {
     let cluster = try ServedCluster()
     let before = try cluster.members()
     try cluster.run("sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; rm -r m3/*")
-    let report = try cluster.attempt("assay verify m1 m2 m3").output
+    let report = try cluster.attempt("assay verify -v m1 m2 m3").output
     let command = try #require(report.firstMatch(of: /\n  (assay member replace .*)/), "\(report)")
     try cluster.run("systemctl start m1; systemctl start m2")
     let said = try cluster.run(command.output.1 + " --timeout 60")
@@ -213,24 +213,26 @@ struct ReplacementTests {
     #expect(try cluster.keyCount(3) == 21 && cluster.members()["m3"] != before["m3"])
   }
 
-  @Test func `the second voter gets its flags, although the cluster waits for it`() throws {
+  @Test func `the second member joins as a learner, so the first keeps its quorum`() throws {
     let cluster = try ServedCluster()
     try cluster.run(
       "sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; "
         + "assay repair m1 --alone --in-place --accept-loss; systemctl start m1"
     )
     try cluster.put(21...22)
-    let said = try cluster.run(
+    let replace =
       "assay member replace m3 --endpoints \(cluster.clientURL(1)) --no-start --timeout 60 --yes"
-    )
+    let said = try cluster.run(replace)
     let flags = said.split(separator: "\n").filter { $0.hasPrefix("ETCD_") }
-    try #require(flags.count == 2 && said.contains("no quorum now"), "\(said)")
+    try #require(flags.count == 2, "\(said)")
+    try cluster.put(23...23)
     try cluster.run(
       flags.map { "echo \($0) >> m3.env; " }.joined()
         + "rmdir m3/member/snap/db; systemctl start m3"
     )
-    try cluster.put(23...23)
-    #expect(try cluster.keyCount(3) == 23 && cluster.members().count == 2)
+    try cluster.run(replace)
+    try cluster.put(24...24)
+    #expect(try cluster.keyCount(3) == 24 && cluster.members().count == 2)
   }
 
   @Test func `a member whose WAL breaks before it joined is not called removed`() throws {

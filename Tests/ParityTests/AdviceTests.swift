@@ -154,12 +154,15 @@ private final class AdvisedMember {
 
   /// Runs the commands of a piece of advice; what they print is at hand for the next ones.
   func follow(_ advice: Advice) throws {
-    for command in advice.commands {
+    for (position, command) in advice.commands.enumerated() {
       let line = command.replacing(/\b[A-Z][A-Z]+\b/) { match in
         words[String(match.output)] ?? String(match.output)
       }
       if line.hasPrefix("etcd ") {
-        try start(line.split(separator: " ").dropFirst().map(String.init))
+        // A learner answers only after the next command has promoted it.
+        let isLearner =
+          advice.commands.dropFirst(position + 1).first?.hasPrefix("assay member replace") == true
+        try start(line.split(separator: " ").dropFirst().map(String.init), waits: !isLearner)
         continue
       }
       let folder = URL(fileURLWithPath: release.program("etcd")).deletingLastPathComponent().path
@@ -191,7 +194,7 @@ private final class AdvisedMember {
   }
 
   /// Starts the server with the flags that its owner always gives, and waits until it answers.
-  private func start(_ arguments: [String]) throws {
+  private func start(_ arguments: [String], waits: Bool = true) throws {
     stop()
     let process = Process()
     process.executableURL = URL(fileURLWithPath: release.program("etcd"))
@@ -205,6 +208,7 @@ private final class AdvisedMember {
     process.standardOutput = FileHandle.nullDevice
     try process.run()
     server = process
+    guard waits else { return }
     for _ in 0..<100 where process.isRunning {
       let run = try Tool.run(release.program("etcdctl"), ["--endpoints", client, "get", "key1"])
       if run.status == 0 { return }

@@ -26,7 +26,7 @@ struct BackupFolderTests {
 
   /// Runs the block of commands that `verify` prints.
   private func followSteps() throws {
-    let report = try folder.run("assay verify m backups").output
+    let report = try folder.run("assay verify -v m backups").output
     let block = try #require(report.firstMatch(of: /(?s)\(set -e\n.*?\n  \)\n/), "\(report)")
     let run = try folder.run(String(block.0))
     try #require(run.status <= 1, "\(run)")
@@ -69,7 +69,7 @@ struct BackupFolderTests {
     try folder.run("mkdir backups/monday && cp -a m backups/monday && ln -s . backups/again")
     try put("new", 3, on: server)
     server.kill()
-    let report = try folder.run("assay verify m backups")
+    let report = try folder.run("assay verify -v m backups")
     #expect(report.status == 0 && !report.output.contains(/monday\/m:|again/), "\(report)")
     #expect(report.errors.contains(/only the database is used.*monday\/m/), "\(report)")
   }
@@ -92,7 +92,7 @@ struct BackupFolderTests {
     let server = try folder.start("backups/live/m")
     for name in ["a", "b"] { try save(name, of: server) }
     server.kill()
-    let report = try folder.run("assay verify backups/live/m backups")
+    let report = try folder.run("assay verify -v backups/live/m backups")
     #expect(report.status == 0 && !report.output.contains("snap/db"), "\(report)")
   }
 
@@ -101,7 +101,7 @@ struct BackupFolderTests {
     let server = try folder.start("m")
     try server.control("snapshot", "save", folder.path("k3s/server/db/snapshots/a.db"))
     server.kill()
-    let report = try folder.run("cp -a m k3s/server/db/etcd && assay verify m k3s")
+    let report = try folder.run("cp -a m k3s/server/db/etcd && assay verify -v m k3s")
     #expect(report.status == 0 && report.output.contains("snapshots/a.db"), "\(report)")
   }
 
@@ -119,7 +119,7 @@ struct BackupFolderTests {
     let server = try folder.start("m")
     try save("a", of: server)
     server.kill()
-    try #require(try folder.run("assay verify m backups").status == 0)
+    try #require(try folder.run("assay verify -v m backups").status == 0)
     try folder.run(line)
     for command in ["verify", "repair"] {
       let run = try folder.run("assay \(command) m backups")
@@ -132,7 +132,7 @@ struct BackupFolderTests {
     try save("a", of: server)
     server.kill()
     try folder.run("mkdir -p backups/1/2/3/4/5 && cp backups/a.db backups/1/2/3/4/5")
-    let verify = "assay verify m backups backups/1/2/3/4/5/a.db"
+    let verify = "assay verify -v m backups backups/1/2/3/4/5/a.db"
     #expect(try folder.run(verify).status == 0)
     let run = try folder.run("cp backups/a.db backups/1/2/3/4/b.db && \(verify)")
     #expect(run.status == 8 && run.errors.contains("backups/1/2/3/4: not searched"), "\(run)")
@@ -143,9 +143,9 @@ struct BackupFolderTests {
     try save("a", of: server)
     server.kill()
     try folder.run("for n in $(seq 11); do mkdir -p deep/1/2/3/$n/x; done")
-    let alone = try folder.run("assay verify deep")
+    let alone = try folder.run("assay verify -v deep")
     #expect(alone.errors.contains("11 subfolders could not be searched"), "\(alone)")
-    let run = try folder.run("mv deep/1 backups && assay verify m backups")
+    let run = try folder.run("mv deep/1 backups && assay verify -v m backups")
     #expect(run.status == 8 && run.errors.contains("backups: 3 more of its parts"), "\(run)")
   }
 
@@ -163,7 +163,7 @@ struct BackupFolderTests {
     }
     server.kill()
     try folder.damage("m") { $0.removeLast($0.count - 20 * 4096) }
-    let report = try folder.run("assay verify m backups")
+    let report = try folder.run("assay verify -v m backups")
     try #require(report.status == 0 && report.output.contains("B2  warning"), "\(report)")
     try followSteps()
     server = try folder.start("m")
@@ -188,7 +188,7 @@ struct BackupFolderTests {
     try put("key", 4, on: server, byteCount: 30)
     try server.control("compaction", "--physical", "1012")
     server.kill()
-    let report = try folder.run("assay verify m backups")
+    let report = try folder.run("assay verify -v m backups")
     #expect(report.status == 0, "\(report)")
   }
 
@@ -203,7 +203,7 @@ struct BackupFolderTests {
     server = try folder.start("m")
     try put("current", 4, on: server)
     try save("3", of: server)
-    let report = try folder.run("assay verify backups/?.db").output
+    let report = try folder.run("assay verify -v backups/?.db").output
     let paths = report.matches(of: /`assay snap restore (\S+)/).map(\.1)
     #expect(
       paths == ["backups/3.db", "backups/2.db"] && !report.contains("no conflict"),
@@ -224,7 +224,7 @@ struct BackupFolderTests {
     try save("commit", of: server)
     let count = try server.keys().count
     server.kill()
-    #expect(try folder.verify("m").output.contains(", \(count) keys\n"))
+    #expect(try folder.run("assay verify m").output.contains(", \(count) keys\n"))
     let plan = try folder.run("assay repair m --revision 1005").output
     #expect(plan.contains("LOSES the changes") && !plan.contains("rows that m has"), "\(plan)")
   }
@@ -245,7 +245,7 @@ struct BackupFolderTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     try folder.zeroPages(of: "m", with: "members_removed")
-    let report = try folder.run("assay verify m backups").output
+    let report = try folder.run("assay verify -v m backups").output
     #expect(!report.contains("newer than the members"), "\(report)")
   }
 
@@ -278,7 +278,7 @@ struct BackupFolderTests {
     server.kill()
     try folder.run("rm -r m/member/wal && cp early.db m/member/snap/db")
     try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
-    let report = try folder.run("assay verify m backups").output
+    let report = try folder.run("assay verify -v m backups").output
     #expect(
       report.contains(/\(earlier, revision 7\)[\s\S]*database of backups\/late.db/),
       "\(report)"

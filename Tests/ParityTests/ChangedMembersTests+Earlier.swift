@@ -28,7 +28,7 @@ extension ChangedMembersTests {
     cluster.kill()
     try cluster.run("rm -r m1/member/wal m1/member/snap/*.snap && cp -a old/member/wal m1/member")
     let text = try words(of: "verify -v m1")
-    #expect(!text.contains("learner") && !text.contains("next: assay repair"), "\(text)")
+    #expect(!text.contains("learner") && !text.contains("next: assay re"), "\(text)")
     let repair = try words(of: "repair m1 --keep database --in-place --accept-loss")
     #expect(repair.hasPrefix("not repaired"), "\(repair)")
   }
@@ -44,11 +44,10 @@ extension ChangedMembersTests {
       #expect(text.contains("If the cluster has some, do not repair this member alone"), "\(text)")
     }
     try cluster.start(1, 2, options: Self.options)
-    try cluster.carryOut([
-      "assay member replace m1 --endpoints \(cluster.members[1].clientURL) --no-start --yes",
-      "rmdir m1/member/snap/db",
-    ])
-    try start(0, knowing: [0, 1, 2])
+    let replace =
+      "assay member replace m1 --endpoints \(cluster.members[1].clientURL) --no-start --yes"
+    try cluster.carryOut([replace, "rmdir m1/member/snap/db"])
+    try start(0, knowing: [0, 1, 2], promotedBy: replace)
     #expect(try cluster.keys(0) == ["first", "middle", "later"])
   }
 
@@ -68,7 +67,8 @@ extension ChangedMembersTests {
     cluster.kill()
     try tearLog(of: "m1", at: "middle")
     try cluster.run("cd m1/member/snap && " + damage)
-    #expect(try !words(of: "verify m1 \(source)").contains("next: assay repair"))
+    let steps = try words(of: "verify -v m1 \(source)").matches(of: /assay repair [^|`]*\|\|/)
+    #expect(steps.allSatisfy { $0.output.contains("--alone") })
     let text = try words(of: "repair m1 \(source) --in-place --accept-loss")
     try #require(text.hasPrefix("not repaired") && text.contains("--alone"), "\(text)")
     try cluster.run("assay repair m1 \(source) --alone --in-place --accept-loss")
@@ -90,13 +90,13 @@ extension ChangedMembersTests {
     try cluster.run(
       "rm -r \(lost) && printf 'ETCD_%s\\n' \(settings.joined(separator: " ")) >m2.env"
     )
-    let text = try words(of: "verify --deployment m2.env 2>&1")
+    let text = try words(of: "verify -v --deployment m2.env 2>&1")
     let printed = text.firstMatch(
       of: /assay member replace [^#`]*?--deployment [^ `]+(?: --no-start)?/
     )
     let command = String(try #require(printed, "\(text)").0)
     try cluster.carryOut([command + " --yes", "rmdir m2/member/snap/db"])
-    try start(1, knowing: [0, 1, 2])
+    try start(1, knowing: [0, 1, 2], promotedBy: command + " --yes")
     #expect(try cluster.keys(1) == ["first", "later"])
   }
 
@@ -164,7 +164,7 @@ extension ChangedMembersTests {
     try grow(to: [0, 2, 1])
     try put("last", on: [0, 1, 2])
     cluster.kill()
-    let text = try words(of: "verify m1 m2 m3 earlier")
+    let text = try words(of: "verify -v m1 m2 m3 earlier")
     #expect(text.contains("Never start etcd on earlier: m2 has replaced it"), "\(text)")
     #expect(!text.contains("member replace earlier"), "\(text)")
     try cluster.start(0, 2, options: Self.options)

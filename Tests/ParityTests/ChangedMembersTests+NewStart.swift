@@ -24,7 +24,7 @@ extension ChangedMembersTests {
     try start(0, knowing: [0])
     try put("anew", on: [0])
     cluster.kill()
-    let text = try words(of: "verify m1 m2 m3")
+    let text = try words(of: "verify -v m1 m2 m3")
     try #require(text.contains("history of m2 and m3; start m2 and m3, then replace m1"), "\(text)")
     try cluster.start(1, 2, options: Self.options)
     #expect(try cluster.keys(1) == ["first", "later"])

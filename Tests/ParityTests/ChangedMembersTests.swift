@@ -18,8 +18,9 @@ struct ChangedMembersTests {
     try cluster.run("cp -a m1 old")
   }
 
-  func start(_ place: Int, knowing places: [Int]) throws {
+  func start(_ place: Int, knowing places: [Int], promotedBy command: String? = nil) throws {
     try launch(place, knowing: places)
+    if let command { try cluster.carryOut([command]) }
     try cluster.waitForLeader(place)
   }
 
@@ -148,7 +149,7 @@ struct ChangedMembersTests {
     try waitFor("later", on: 1)
     cluster.kill()
     try cluster.run("rm -r m1 && mv old m1")
-    let report = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
+    let report = try Tool.assay("verify", "-v", scratch.path("m1"), scratch.path("m2"))
     let words = report.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     #expect(report.status == 4 && words.contains("only here: changes of roles"), "\(report)")
     try repair("m2", as: plan("m1", "m2").summary)
@@ -221,7 +222,7 @@ struct ChangedMembersTests {
     try cluster.run(
       "rm -r m2/member/wal && dd if=/dev/zero of=$(ls m1/member/wal/*.wal) bs=64 count=1 conv=notrunc"
     )
-    let report = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
+    let report = try Tool.assay("verify", "-v", scratch.path("m1"), scratch.path("m2"))
     let repairs = report.output.matches(of: /\n  (assay repair .*)/).map { String($0.1) }
     try #require(repairs.count == 1 && repairs[0].contains(scratch.path("m1")), "\(report)")
     try cluster.carryOut(repairs)
@@ -318,9 +319,15 @@ struct ChangedMembersTests {
     try cluster.run("timeout 60 bash -c 'until test -d m3/member/wal; do sleep 0.1; done'")
     Thread.sleep(forTimeInterval: 1)
     cluster.kill()
-    let alone = try Tool.assay("verify", scratch.path("m3"))
+    let alone = try Tool.assay("verify", "-v", scratch.path("m3"))
     try #require(alone.output.contains("W12"), "\(alone)")
-    let all = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"), scratch.path("m3"))
+    let all = try Tool.assay(
+      "verify",
+      "-v",
+      scratch.path("m1"),
+      scratch.path("m2"),
+      scratch.path("m3")
+    )
     #expect(all.status == 0 && all.output.contains("W12 warning"), "\(all)")
     #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
     try cluster.run("cp -a m3 joining")
@@ -331,7 +338,9 @@ struct ChangedMembersTests {
     try waitFor("last", on: 2)
     cluster.kill()
     // The copy of m3 from its join must not be reported as a wiped member.
-    let beside = try Tool.assay(["verify"] + ["m1", "m2", "m3", "joining"].map(scratch.path))
+    let beside = try Tool.assay(
+      ["verify", "-v"] + ["m1", "m2", "m3", "joining"].map(scratch.path)
+    )
     #expect(beside.status == 0 && beside.output.contains("W12 warning"), "\(beside)")
   }
 

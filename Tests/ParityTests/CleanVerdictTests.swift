@@ -94,9 +94,9 @@ struct CleanVerdictTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     try folder.run("mv m/member/snap/db before/member/snap/db.tmp.1 && rm -r m && mv before m")
-    let report = try folder.run("assay verify m")
+    let report = try folder.run("assay verify -v m")
     #expect(report.status == 4 && report.output.contains("do not start etcd"), "\(report)")
-    #expect(report.output.contains("next: assay repair m m/member/snap/db.tmp.1 "), "\(report)")
+    #expect(report.output.contains("  assay repair m m/member/snap/db.tmp.1 "), "\(report)")
     let repair = try folder.repair("m", "m/member/snap/db.tmp.1", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("new").keys() == ["early", "late"])
@@ -135,7 +135,7 @@ struct CleanVerdictTests {
         try server.control("snapshot", "save", folder.path("commit.db"))
         server.kill()
       }
-      let report = try folder.run("assay verify m --fail-on warning")
+      let report = try folder.run("assay verify -v m --fail-on warning")
       #expect(report.status == 0, "\(report)")
     }
     #expect(try folder.start("m").facts().revision == 12)

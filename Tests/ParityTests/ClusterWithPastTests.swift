@@ -32,7 +32,7 @@ struct ClusterWithPastTests {
     cluster.kill()
     try folder.run("rm m1/member/snap/db && rm -r m3 && mkdir m3")
     try folder.flipByteOfLog(of: "m1", in: "value of flipped")
-    let report = try folder.run("assay verify m1 m2 m3").output
+    let report = try folder.run("assay verify -v m1 m2 m3").output
     let repair = try #require(
       report.firstMatch(of: /`(assay repair m\d m\d --alone)`/),
       "\(report)"
@@ -95,7 +95,7 @@ struct ClusterWithPastTests {
     try cluster.start(0, 1, options: Self.options)
     for place in 0...1 { try cluster.control(place, "snapshot", "save", folder.path("commit.db")) }
     cluster.kill()
-    let report = try folder.run("assay verify m1 m2 m3").output
+    let report = try folder.run("assay verify -v m1 m2 m3").output
     #expect(!report.contains("needs no repair"), "\(report)")
     #expect(report.contains("`assay repair m3 m1 m2 --alone`"), "\(report)")
     #expect(report.contains(/Option 1 .*history of m3;/), "\(report)")
@@ -105,7 +105,7 @@ struct ClusterWithPastTests {
     try cluster.putAndBackUp("later")
     cluster.kill()
     try folder.run("rm -r m? && mkdir m1 m2 m3 backups && mv early0.db later0.db backups")
-    let report = try folder.run("assay verify m1 m2 m3 backups").output
+    let report = try folder.run("assay verify -v m1 m2 m3 backups").output
     let command = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)").1
     let peers = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
     for name in cluster.members.map(\.name) {

@@ -36,11 +36,20 @@ struct Comparison: Decodable {
     var command: String
   }
 
-  var bestMember: String?
   var firstDivergence: Divergence?
   var findings: [Finding]
   var members: [Member]
-  var recovery: Recovery
+  /// The plan for these directories.
+  var recovery = Recovery(summary: "", steps: [])
+
+  private enum CodingKeys: CodingKey { case firstDivergence, findings, members }
+
+  /// The usable directory that keeps the most entries.
+  var bestMember: String? {
+    members.filter { $0.source?.usable == true }.max {
+      $0.source?.keptIndex ?? 0 < $1.source?.keptIndex ?? 0
+    }?.path
+  }
 
   /// Compares directories of a folder; with `--no-replay`, no repair is planned with the others.
   static func of(_ paths: String..., in folder: String) throws -> Comparison {
@@ -48,6 +57,12 @@ struct Comparison: Decodable {
     let run = try Tool.shell("cd '\(folder)' && \"$ASSAY\" verify \(words) -w json")
     struct Answer: Decodable { var comparison: Comparison }
     guard !run.output.isEmpty else { throw PeerError(description: run.errors) }
-    return try JSONDecoder().decode(Answer.self, from: Data(run.output.utf8)).comparison
+    var found = try JSONDecoder().decode(Answer.self, from: Data(run.output.utf8)).comparison
+    let plan = try PrintedPlan(json: run.output)
+    found.recovery = Recovery(
+      summary: plan.summary,
+      steps: plan.changes.map { Step(command: $0.command) }
+    )
+    return found
   }
 }

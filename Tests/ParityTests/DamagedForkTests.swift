@@ -57,7 +57,7 @@ struct DamagedForkTests {
     try splitCluster().kill()
     try folder.run("rm -r m1/member/wal")
     if isDatabaseDamaged { try folder.zeroPages(of: "m1", with: "new4-") }
-    let report = try folder.run("assay verify m1 m2 m3").output
+    let report = try folder.run("assay verify -v m1 m2 m3").output
     try #require(
       report.contains("Decide which history") && !report.contains("\nPlan "),
       "\(report)"
@@ -118,7 +118,7 @@ struct DamagedForkTests {
     try folder.run("rm backups/0.db")
     // Without the entries, only the rows tell which backup is right.
     try folder.zeroLog(of: "m", from: "new0-", to: "new7-")
-    let report = try folder.run("assay verify m backups").output
+    let report = try folder.run("assay verify -v m backups").output
     try #require(!report.contains("N2") && !report.contains("Decide"), "\(report)")
     let command = try #require(report.firstMatch(of: /\n  (assay repair m [^|\n]*)/), "\(report)").1
     try #require(try folder.run(String(command)).status == 1)
@@ -128,7 +128,7 @@ struct DamagedForkTests {
   @Test func `a damaged member without its id is not counted to the abandoned history`() throws {
     try restoreAndDamage()
     try folder.run("rm -r m/member/wal")
-    let report = try folder.run("assay verify m backups old").output
+    let report = try folder.run("assay verify -v m backups old").output
     try #require(
       report.contains(/history  (m and backups\/3.db|backups\/3.db and m):/),
       "\(report)"
@@ -159,7 +159,7 @@ struct DamagedForkTests {
     try folder.zeroPages(of: "m", with: "new7-")
     let wrong = try folder.run("assay repair old m")
     #expect(wrong.status == 4 && wrong.output.contains("m has later writes"), "\(wrong)")
-    let report = try folder.run("assay verify old m").output
+    let report = try folder.run("assay verify -v old m").output
     let command = try #require(report.firstMatch(of: /`(assay repair m .*?)`/), "\(report)").1
     try #require(try folder.run("\(command) --output new --accept-loss").status == 1)
     // The damaged leaf has up to four keys.
@@ -179,7 +179,7 @@ struct DamagedForkTests {
     try server.control("snapshot", "save", folder.path("later.db"))
     server.kill()
     let report = try folder.run(
-      "cp old/member/snap/*.snap m/member/snap && assay verify m later.db"
+      "cp old/member/snap/*.snap m/member/snap && assay verify -v m later.db"
     )
     #expect(report.status == 0 && !report.output.contains("lacks entries"), "\(report)")
   }
@@ -193,7 +193,7 @@ struct DamagedForkTests {
     server.kill()
     try folder.cutLog(of: "m", before: "kept3-")
     try folder.run("rm m/member/snap/db")
-    let report = try folder.run("assay verify m old").output
+    let report = try folder.run("assay verify -v m old").output
     try #require(!report.contains("no committed entry is missing"), "\(report)")
     let step = try #require(
       report.firstMatch(of: /(?s)LOSES entries.*?\n  (assay repair m old [^|\n]*)/),

@@ -40,7 +40,7 @@ struct DamagedQuorumTests {
   }
 
   private func verify(_ paths: String) throws -> String {
-    try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify \(paths)").output
+    try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify -v \(paths)").output
   }
 
   @Test func `the plan keeps the writes that only the backup has`() throws {

@@ -34,7 +34,7 @@ struct DeletedLogTests {
   /// Runs the first repair, or the restore to `NEW`, that `verify` prints, and returns the report.
   @discardableResult
   private func follow(_ kind: String) throws -> String {
-    let report = try folder.run("assay verify m backups")
+    let report = try folder.run("assay verify -v m backups")
     try #require(report.status == 4, "\(report)")
     let commands = report.output.split { $0 == "`" || $0 == "\n" }.map { $0.drop { $0 == " " } }
     let command = try #require(
@@ -57,7 +57,7 @@ struct DeletedLogTests {
   @Test func `a member that has only its snapshot files gets the keys of the newest backup`() throws
   {
     try restart(after: "rm -r m/member/wal m/member/snap/db")
-    let report = try folder.run("assay verify m backups").output
+    let report = try folder.run("assay verify -v m backups").output
     #expect(report.contains(/Option 1 .*restore backups.wed.db/), "\(report)")
     try folder.run("assay restore backups/wed.db --data-dir m --in-place")
     #expect(try folder.start("m").keys() == ["mon", "tue", "wed"])
@@ -126,7 +126,7 @@ struct DeletedLogTests {
     server.kill()
     // The last backup has revision 19.
     #expect(fields.contains(#""ModRevision" : \#(isBumped ? 1014 : 14)"#), "\(fields)")
-    let report = try folder.run("assay verify m backups")
+    let report = try folder.run("assay verify -v m backups")
     #expect(report.output.contains("has set the revision back") != isBumped, "\(report)")
   }
 }

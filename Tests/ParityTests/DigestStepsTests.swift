@@ -39,7 +39,7 @@ struct DigestStepsTests {
   /// Runs the repair that `verify` prints for some paths, and returns the report.
   private func repair(_ paths: String, _ cluster: PeerCluster, _ scratch: Scratch) throws -> String
   {
-    let report = try assay("verify \(paths)", in: scratch)
+    let report = try assay("verify -v \(paths)", in: scratch)
     let command = try #require(report.output.firstMatch(of: /\n  (assay repair .*)/), "\(report)")
     #expect(report.status == 4)
     try cluster.run(String(command.output.1))
@@ -101,7 +101,7 @@ struct DigestStepsTests {
     // First it is behind the digest, and then it has other rows of the same size.
     for numbers in [nil, 31...38] {
       if let numbers { try write(numbers, to: cluster) }
-      let run = try assay("verify m1 x", in: scratch)
+      let run = try assay("verify -v m1 x", in: scratch)
       #expect(run.status == 8 && run.errors.contains("after a restore"), "\(run)")
       #expect(!run.output.contains("C10"))
     }

@@ -67,7 +67,7 @@ struct DigestsOfClusterTests {
   ) throws {
     try rollBack("1 2 3")
     try writeDigests()
-    let report = try run("assay verify \(paths) later210.db")
+    let report = try run("assay verify -v \(paths) later210.db")
     #expect(report.status == 4, "\(report)")
     #expect(try keys(afterRepairIn: report, of: 0) == Self.all)
   }
@@ -77,7 +77,7 @@ struct DigestsOfClusterTests {
     try cluster.run("rm -r m3/member/wal")
     try writeDigests()
     #expect(try run("assay repair m1 m2 m3.digest --alone --output new").status == 4)
-    #expect(try keys(afterRepairIn: run("assay verify m1 m2 m3.digest"), of: 0) == Self.all)
+    #expect(try keys(afterRepairIn: run("assay verify -v m1 m2 m3.digest"), of: 0) == Self.all)
   }
 
   @Test func `snapshot files show lost writes in a digest, and beside a running member`() throws {
@@ -86,7 +86,7 @@ struct DigestsOfClusterTests {
     try writeDigests()
     try startWithoutQuorum(0)
     for paths in ["m1.digest m2.digest m3.digest", "m1 m2 m3"] {
-      let report = try run("assay verify \(paths)")
+      let report = try run("assay verify -v \(paths)")
       #expect(report.status == 4 && report.output.contains("To go on without them"), "\(report)")
     }
     try cluster.start(1, options: Self.options)
@@ -98,7 +98,7 @@ struct DigestsOfClusterTests {
   func `a rolled-back quorum is an error, also if one member runs`(place: Int) throws {
     try rollBack("1 2")
     try startWithoutQuorum(place)
-    let report = try run("assay verify m1 m2 m3")
+    let report = try run("assay verify -v m1 m2 m3")
     #expect(report.status == 4 && !report.output.contains("\nPlan "), "\(report)")
     #expect(report.output.contains(/m[12] and m[12]: up to .* no key of its own/), "\(report)")
     cluster.kill()
@@ -110,7 +110,7 @@ struct DigestsOfClusterTests {
     try cluster.run("rm -r m3/member/wal")
     try writeDigests()
     for paths in ["m1.digest m2 m3", "m3 m1.digest m2.digest"] {
-      let summary = try run("assay verify \(paths)").output
+      let summary = try run("assay verify -v \(paths)").output
       #expect(summary.contains("then replace m3: nothing is lost"), "\(paths): \(summary)")
     }
     try cluster.start(0, 1, options: Self.options)
@@ -122,7 +122,7 @@ struct DigestsOfClusterTests {
     try writeDigests()
     try cluster.putAndBackUp("newest")
     for paths in ["m1.digest m2.digest m3.digest", "m1 m2.digest m3.digest"] {
-      let report = try run("assay verify \(paths) newest0.db")
+      let report = try run("assay verify -v \(paths) newest0.db")
       #expect(report.status == 0, "\(paths): \(report)")
     }
   }
@@ -131,14 +131,14 @@ struct DigestsOfClusterTests {
     try writeDigests()
     try cluster.start(0, 1, 2, options: Self.options)
     try cluster.putAndBackUp("newest")
-    let report = try run("assay verify m1 m2.digest m3.digest")
+    let report = try run("assay verify -v m1 m2.digest m3.digest")
     #expect(report.status == 0, "\(report)")
   }
 
   @Test func `a member that stops after the running quorum was read is no error`() throws {
     // Locked copies are what `verify` has of members that it has read before `m3` went on.
     try rollBack("1 2")
-    let report = try run("flock m1/member/snap/db flock m2/member/snap/db assay verify m1 m2 m3")
+    let report = try run("flock m1/member/snap/db flock m2/member/snap/db assay verify -v m1 m2 m3")
     #expect(report.status == 0 && report.output.contains("running members"), "\(report)")
     #expect(!report.output.contains("set-aside"), "\(report)")
   }
@@ -148,12 +148,12 @@ struct DigestsOfClusterTests {
     try cluster.start(0, 1, 2, options: Self.options)
     try #require(try cluster.keys(0) == ["first"])
     try cluster.commitAndKill(0, 1, 2)
-    let idle = try run("assay verify m1 m2 m3 later210.db")
+    let idle = try run("assay verify -v m1 m2 m3 later210.db")
     #expect(idle.status == 4 && idle.output.contains("snap restore later210.db"), "\(idle)")
     try cluster.start(0, 1, 2, options: Self.options)
     try cluster.putAndBackUp("other")
     cluster.kill()
-    let written = try run("assay verify m1 m2 m3 later210.db")
+    let written = try run("assay verify -v m1 m2 m3 later210.db")
     #expect(!written.output.contains("no committed entry is missing"), "\(written)")
   }
 

@@ -44,7 +44,7 @@ struct FlippedBackupTests {
   }
 
   @Test func `verify leads from one flipped row to a repair, and not to an old backup`() throws {
-    let report = try folder.run("assay verify m 1.db")
+    let report = try folder.run("assay verify -v m 1.db")
     #expect(report.status == 4 && !report.output.contains("snap restore"), "\(report)")
     #expect(report.output.contains("victim") && !report.output.contains("night"), "\(report)")
     let repair = try #require(report.output.firstMatch(of: /`(assay repair [^`]*)`/)).1
@@ -58,7 +58,7 @@ struct FlippedBackupTests {
   }
 
   @Test func `two backups with one flipped row between them are of one history`() throws {
-    #expect(try folder.run("assay verify 2.db 3.db").output.contains("\none history\n"))
+    #expect(try folder.run("assay verify -v 2.db 3.db").output.contains("\none history\n"))
   }
 
   @Test func `two earlier backups outvote the later one and its member`() throws {

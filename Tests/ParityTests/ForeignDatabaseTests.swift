@@ -92,7 +92,7 @@ struct ForeignDatabaseTests {
 
   @Test func `the printed steps keep one history in place`() throws {
     try copyDatabase(withOtherKeys: 8)
-    let report = try run("\"$ASSAY\" verify m").output
+    let report = try run("\"$ASSAY\" verify -v m").output
     #expect(!report.contains("next:") && report.contains("repair m --keep database"), "\(report)")
     let command = try #require(report.firstMatch(of: /assay (repair m --keep wal [^|]*)/)).1
     try #require(try run("\"$ASSAY\" \(command)").status == 1)

@@ -28,11 +28,8 @@ struct HostStepsTests {
 
   private func commands(_ line: String, in scratch: Scratch) throws -> [String] {
     let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line) -w json")
-    let report = try JSONSerialization.jsonObject(with: Data(run.output.utf8)) as? [String: Any]
-    let recovery = (report?["comparison"] as? [String: Any])?["recovery"] as? [String: Any]
-    let steps = try #require(recovery?["steps"] as? [[String: Any]], "\(run)")
     #expect(run.status == 4)
-    return steps.compactMap { $0["command"] as? String }
+    return try PrintedPlan(json: run.output).changes.map(\.command)
   }
 
   @Test(arguments: Lab.releases(turn: 1), ["ssh://cp2$PWD/m2", "m2", "m2.digest"])
@@ -45,7 +42,7 @@ struct HostStepsTests {
     try cluster.run("assay digest --with-errors m2 m2.digest; test $? = 4")
     let others = damaged == "m2.digest" ? ["m1", "m3"] : ["ssh://cp1$PWD/m1", "ssh://cp3$PWD/m3"]
     let steps = try commands(
-      "verify \(server.options) \(others[0]) \(damaged) \(others[1])",
+      "verify -v \(server.options) \(others[0]) \(damaged) \(others[1])",
       in: scratch
     )
     #expect(steps.contains { $0.contains("ssh -F") })
@@ -75,12 +72,14 @@ struct HostStepsTests {
     let ssh = try SSHServer(in: scratch)
     defer { withExtendedLifetime(ssh) {} }
     let others = "\(ssh.options) ssh://cp2$PWD/m2 ssh://cp3$PWD/m3"
-    let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify ssh://cp1$PWD/m1 \(others)")
+    let run = try Tool.shell(
+      "cd '\(scratch.path)' && \"$ASSAY\" verify -v ssh://cp1$PWD/m1 \(others)"
+    )
     #expect(
       run.output.contains("Plan (whole)"),
       "\(run)"
     )
-    let steps = try commands("verify m1 \(others)", in: scratch)
+    let steps = try commands("verify -v m1 \(others)", in: scratch)
     try cluster.run(try #require(steps.first { $0.hasPrefix("assay repair m1 ") }))
     try cluster.start(0, 2)
     #expect(try cluster.keys(2) == ["early", "common", "late"])

@@ -61,7 +61,7 @@ struct LaggingMemberTests {
     let needless = try assay("repair", "m3", "m1", "m2")
     #expect(needless.status == 0, "\(needless)")
     for name in ["m1", "m2"] { try cutWAL(of: name, at: "acknowledged") }
-    let run = try assay("verify", "m1", "m2", "m3")
+    let run = try assay("verify", "m1", "m2", "m3", options: ["-v"])
     #expect(
       run.output.contains("LOSES perhaps the last writes")
         && !run.output.contains("; has every entry"),
@@ -117,10 +117,11 @@ struct LaggingMemberTests {
   }
 
   @Test func `two sound members of three are started as they are, also if one lags`() throws {
-    let run = try assay("verify", "m1", "m3")
+    let run = try assay("verify", "m1", "m3", options: ["-v"])
     #expect(
       run.output.contains("no committed entry is missing")
-        && !run.output.contains(/repair .*--alone/)
+        && !run.output.contains(/repair .*--alone/),
+      "\(run)"
     )
     try cluster.start(0, 2)
     try cluster.waitForLeader(2)

@@ -47,7 +47,7 @@ struct LastCopyTests {
   }
 
   @Test(arguments: [
-    "assay verify $db && assay restore $db --data-dir new",
+    "assay verify -v $db && assay restore $db --data-dir new",
     "assay backup $db new.db --accept-loss && assay restore new.db --data-dir new",
   ])
   func `the deleted database of a running member is read through its process`(line: String) throws {
@@ -73,13 +73,13 @@ struct LastCopyTests {
     let server = try folder.start("m", options: ["--quota-backend-bytes", "1048576"])
     #expect(throws: PeerError.self) { try server.control("put", "small", "x") }
     try server.control("snapshot", "save", folder.path("commit.db"))
-    let full = try folder.run("assay verify m").output
+    let full = try folder.run("assay verify -v m").output
     #expect(!full.contains(" compact "), "\(full)")
     let command = try #require(full.firstMatch(of: /(?m)^ +(assay space .*)$/), "\(full)").1
     #expect(try folder.run(String(command)).output.contains("/large/"))
 
     try server.control("del", "--prefix", "/large/")
     try server.control("snapshot", "save", folder.path("commit.db"))
-    #expect(try folder.run("assay verify m").output.contains(" compact "))
+    #expect(try folder.run("assay verify -v m").output.contains(" compact "))
   }
 }

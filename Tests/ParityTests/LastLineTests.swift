@@ -69,7 +69,7 @@ struct LastLineTests {
     for number in 0..<8 { try cluster.control(0, "put", "forced", "\(number)") }
     cluster.kill()
     for paths in ["m1 m2 m3", "m3 m2 m1"] {
-      let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify \(paths)")
+      let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify -v \(paths)")
       #expect(report.output.contains("history  m2 and m3:"), "\(report)")
       #expect(
         report.output.contains("history of m2 and m3; start m2 and m3, then replace m1"),

@@ -109,12 +109,22 @@ struct LateChangeTests {
     let url = try addPeerURL(cluster)
     try writeOn(cluster, until: 0, 1)
     cluster.kill()
-    let report = try run("verify m1 m2 m3").output
-    let commands = report.matches(of: /\n  ((?:assay member replace|rmdir|etcd --name) .*)/)
-      .map { String($0.1) }
-    #expect(commands.last?.contains(url) == true, "\(report)")
+    let report = try run("verify -v m1 m2 m3").output
+    let command = String(
+      try #require(report.firstMatch(of: /`(assay member replace m3 .*?)`/), "\(report)").1
+    )
     try cluster.start(0, 1, options: Self.options)
-    try cluster.carryOut(commands)
+    try cluster.carryOut([command + " >said", "rmdir m3/member/snap/db"])
+    let said = try String(contentsOfFile: scratch.path("said"), encoding: .utf8)
+    let members = String(
+      try #require(said.firstMatch(of: /ETCD_INITIAL_CLUSTER="(.*)"/), "\(said)").1
+    )
+    #expect(members.contains(url))
+    try cluster.start(
+      2,
+      options: Self.options + ["--initial-cluster", members, "--initial-cluster-state", "existing"]
+    )
+    try cluster.carryOut([command])
     #expect(try cluster.keys(2) == ["later", "shared"])
   }
 
@@ -140,7 +150,9 @@ struct LateChangeTests {
       )
     }
     cluster.kill()
-    let commands = try run("verify m2").output.matches(of: /\n  (etcdctl .*)/).map { String($0.1) }
+    let commands = try run("verify -v m2").output.matches(of: /\n  (etcdctl .*)/).map {
+      String($0.1)
+    }
     try #require(commands.count == 3)
     try cluster.start(0, 1, options: Self.options)
     #expect(throws: PeerError.self) { try cluster.control(0, "put", "key", "value") }

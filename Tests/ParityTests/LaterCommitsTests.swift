@@ -46,11 +46,11 @@ struct LaterCommitsTests {
   ])
   func `a snapshot file alone shows that a quorum has lost writes`(damage: String) throws {
     try cluster.run(damage)
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(report.status == 4 && report.output.contains("N3  error   m3"), "\(report)")
     #expect(report.output.contains("To go on without them: "), "\(report)")
     #expect(try assay("repair m1 m2 m3 --alone --output new").status == 4)
-    #expect(try !assay("verify current m2 m3").output.contains("none of these"))
+    #expect(try !assay("verify -v current m2 m3").output.contains("none of these"))
     try cluster.start(0, 1, options: Self.options)
     #expect(try cluster.keys(0) == ["first"])
   }
@@ -102,7 +102,7 @@ struct LaterCommitsTests {
       rm -r m3/member/snap && cp -a old3/member/snap m3/member
       """
     )
-    #expect(try assay("verify m1 m2 m3").output.contains("LOSES perhaps"))
+    #expect(try assay("verify -v m1 m2 m3").output.contains("LOSES perhaps"))
     let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
     let printed = try #require(plan.summary.firstMatch(of: /`(assay repair m(\d) [^`]*)`/))
     let place = (Int(printed.2) ?? 0) - 1

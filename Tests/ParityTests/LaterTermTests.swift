@@ -48,13 +48,13 @@ struct LaterTermTests {
     let lastTerm = try term(2, of: cluster)
     cluster.kill()
     try cluster.run("for m in m1 m2; do rm -r $m && mv old-$m $m; done")
-    let lagging = try assay("verify m2 m3")
+    let lagging = try assay("verify -v m2 m3")
     #expect(lagging.status == 0 && lagging.output.contains("Start m2 and m3"), "\(lagging)")
 
     repeat { try restartQuorum(of: cluster) } while try term(1, of: cluster) <= lastTerm
     try restartQuorum(of: cluster)
     cluster.kill()
-    let report = try assay("verify m2 m3")
+    let report = try assay("verify -v m2 m3")
     #expect(report.status == 4 && report.output.contains("Decide which history"), "\(report)")
     #expect(report.output.contains("m2 and m3 have different histories"), "\(report)")
     #expect(report.output.contains("precious"), "\(report)")

@@ -30,7 +30,7 @@ struct LostCommitTests {
   }
 
   private func verify() throws -> Run {
-    try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2 m3")
+    try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify -v m1 m2 m3")
   }
 
   @Test func `committed entries behind damage are a history that the operator must give up`() throws

@@ -22,7 +22,7 @@ struct LostDirectoryTests {
 
   /// Runs the restore that `verify` offers for some paths, and returns the keys that etcd serves.
   private func keysAfterRestore(_ paths: String) throws -> [String] {
-    let report = try folder.run("assay verify \(paths) 2>&1")
+    let report = try folder.run("assay verify -v \(paths) 2>&1")
     #expect(report.status == 8, "\(report)")
     let offer = report.output.firstMatch(of: /`(assay snap restore .*?)`/)
     let restore = try folder.run(String(try #require(offer, "\(report)").1))
@@ -38,7 +38,7 @@ struct LostDirectoryTests {
   }
 
   @Test func `a mistyped backup is not taken for a lost directory`() throws {
-    let report = try folder.run("assay verify backups/sun.db backups/mon.db backups/tue.db 2>&1")
+    let report = try folder.run("assay verify -v backups/sun.db backups/mon.db backups/tue.db 2>&1")
     #expect(report.status == 8 && report.output.contains("no conflict"), "\(report)")
     #expect(!report.output.contains("snap restore"), "\(report)")
   }
@@ -61,7 +61,7 @@ struct LostDirectoryTests {
   }
 
   @Test func `a folder around a data directory names the backups that are not compared`() throws {
-    let report = try folder.run("assay verify .")
+    let report = try folder.run("assay verify -v .")
     #expect(report.status == 0, "\(report)")
     let remark = "name them after ./killed: ./backups/mon.db and ./backups/tue.db"
     #expect(report.errors.contains(remark), "\(report)")

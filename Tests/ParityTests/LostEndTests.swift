@@ -19,7 +19,7 @@ struct LostEndTests {
     }
     cluster.kill()
     try cluster.run("cp -a earlier/member m1 && cp -a m1 found")
-    let run = try Tool.assay("verify", scratch.path("found"))
+    let run = try Tool.assay("verify", "-v", scratch.path("found"))
     #expect(run.status == 4 && run.output.hasPrefix("the end of the WAL is missing"), "\(run)")
     // etcd itself says nothing.
     try cluster.start(0)
@@ -59,7 +59,7 @@ struct LostEndTests {
     for _ in 1...5 { try cluster.control(0, "lease", "grant", "999") }
     cluster.kill()
     let run = try Tool.shell(
-      "cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2 m3"
+      "cd '\(scratch.path)' && \"$ASSAY\" verify -v m1 m2 m3"
     )
     #expect(run.status == 4 && run.output.contains(/(?s)m2 \(1 key only there\).*late/), "\(run)")
   }

@@ -24,7 +24,7 @@ struct MissingPeerURLTests {
       file.snapshot.data?.replace(#"\"\#(cluster.members[1].peerURL)\""#.utf8, with: [])
       bytes = file.encoded(as: .gogo)
     }
-    let report = try Tool.assay(["verify", member.path])
+    let report = try Tool.assay(["verify", "-v", member.path])
     #expect(report.status == 4 && report.output.contains("failed NewURLs"), "\(report)")
     try cluster.start(0, options: options)
     #expect(throws: PeerError.self) { try cluster.waitForLeader(0) }

@@ -88,10 +88,10 @@ struct MixedRestoreTests {
       plan.summary.firstMatch(of: /`(assay repair m3 [^`]*)`/),
       "\(plan.summary)"
     )
-    try cluster.run(command.1 + " --in-place --accept-loss")
+    let repair = try folder.run(command.1 + " --in-place --accept-loss")
     try cluster.start(2, options: Self.options)
     try cluster.waitForLeader(2)
     let keys = try cluster.keys(2)
-    #expect(keys == Set((1...9).map { "later\($0)" } + ["shared", "last"]), "\(plan.summary)")
+    #expect(keys == Set((1...9).map { "later\($0)" } + ["shared", "last"]), "\(repair)")
   }
 }

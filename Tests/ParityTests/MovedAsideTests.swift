@@ -32,7 +32,7 @@ struct MovedAsideTests {
   @Test func `an empty cluster beside the old files is not called clean`() throws {
     try startEmpty(putting: [])
     let report = try folder.verify("m")
-    #expect(report.status == 0 && report.output.contains("D11 warning member.bak"), "\(report)")
+    #expect(report.status == 4 && report.output.contains("D11 warning member.bak"), "\(report)")
     try folder.run("mv m/member m/member.empty && mv m/member.bak m/member")
     #expect(try folder.verify("m").output.hasSuffix("clean\n"))
     #expect(try folder.start("m").keys() == Self.oldKeys)

@@ -24,9 +24,9 @@ struct NoSpaceTests {
       cp -a --sparse=always m1 disk; yes | head -c 32768 >disk/m1/member/snap/db
       head -c 150M /dev/zero >disk/filler
       \(Tool.path) repair disk/m1 --in-place >repair.txt || test $? = 1
-      \(Tool.path) verify disk/m1 >before.txt
+      \(Tool.path) verify -v disk/m1 >before.txt
       truncate -s "-$(grep -o "free [0-9]* MB" repair.txt | tr -dc 0-9)MB" disk/filler
-      \(Tool.path) verify disk/m1 >after.txt
+      \(Tool.path) verify -v disk/m1 >after.txt
       exec etcd --data-dir disk/m1 --listen-peer-urls \(member.peerURL) \
         --listen-client-urls \(member.clientURL) --advertise-client-urls \(member.clientURL)
       """
@@ -50,7 +50,7 @@ struct NoSpaceTests {
     try cluster.control(0, "snapshot", "save", folder.path("commit.db"))
     cluster.kill(2)
     try cluster.run("until etcdctl --endpoints \(cluster.members[0].clientURL) get a; do :; done")
-    try cluster.run("assay verify m1 | sed -n '/(set -e/,/^ *)$/p' >steps; grep -q disarm steps")
+    try cluster.run("assay verify -v m1 | sed -n '/(set -e/,/^ *)$/p' >steps; grep -q disarm steps")
     for _ in 0..<2 { try cluster.run("sh steps") }
     try cluster.control(0, "put", "after", "value")
     #expect(try cluster.keys(0) == ["small", "large", "after"])

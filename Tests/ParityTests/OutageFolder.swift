@@ -92,7 +92,9 @@ struct OutageFolder {
     try Tool.shell("cd '\(path(""))' && assay() { \"$ASSAY\" \"$@\"; } && \(line)")
   }
 
-  func verify(_ names: String...) throws -> Run { try Tool.assay(["verify"] + names.map(path)) }
+  func verify(_ names: String...) throws -> Run {
+    try Tool.assay(["verify", "-v"] + names.map(path))
+  }
 
   /// Returns the keys that a plan in JSON names as certainly lost, in order.
   func keys(lostBy plan: Run) throws -> [String] { try keys(namedBy: plan, kind: "lost") }

@@ -38,7 +38,7 @@ struct PendingAlarmTests {
     }
     try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
     cluster.kill()
-    let verify = #"cd '\#(scratch.path)' && "$ASSAY" verify m1"#
+    let verify = #"cd '\#(scratch.path)' && "$ASSAY" verify -v m1"#
     #expect(try Tool.shell(verify).output.contains("alarm disarm"))
     let repair = try Tool.assay(["repair", scratch.path("m1")])
     #expect(repair.output.contains("an alarm makes etcd refuse writes"), "\(repair)")

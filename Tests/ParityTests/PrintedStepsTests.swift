@@ -97,7 +97,7 @@ struct PrintedStepsTests {
       if let key = bytes.firstRange(of: Array("key10".utf8)) { bytes[key.lowerBound] ^= 8 }
     }
     try member.edit(member.database) { $0 = [UInt8](repeating: 7, count: $0.count) }
-    let steps = try Operation.steps(for: member.path)
+    let steps = try Verdict.steps(for: member.path)
     try #require(steps.contains { $0.command.contains("member replace") })
     let commands = steps.map(\.command).map { command in
       let command = command.replacing("ENDPOINT", with: cluster.members[0].clientURL)
@@ -126,7 +126,7 @@ struct PrintedStepsTests {
     try cluster.control(0, "member", "remove", String(line.prefix { $0 != "," }))
     Thread.sleep(forTimeInterval: 2)
     cluster.kill(1)
-    let steps = try Operation.steps(for: cluster.folder + "/m2")
+    let steps = try Verdict.steps(for: cluster.folder + "/m2")
     #expect(steps.contains { $0.purpose.contains("is to join again") })
     try cluster.carryOut(steps.map(\.command))
     #expect(try cluster.keys(1).count == 20)
@@ -147,7 +147,7 @@ struct PrintedStepsTests {
     }
     Thread.sleep(forTimeInterval: 1)
     cluster.kill(0)
-    let steps = try Operation.steps(for: cluster.folder + "/m1")
+    let steps = try Verdict.steps(for: cluster.folder + "/m1")
     #expect(steps.contains { $0.command.hasSuffix("alarm disarm") })
     try cluster.start(0, options: options)
     try cluster.waitForLeader(0)
@@ -170,7 +170,7 @@ struct PrintedStepsTests {
       let backup = folder + "/backup.db"
       try (database + Data(repeating: 7, count: trailer)).write(to: URL(fileURLWithPath: backup))
       var operation = Operation(release: release, path: folder)
-      let steps = try Operation.steps(for: backup)
+      let steps = try Verdict.steps(for: backup)
       #expect(steps.contains { $0.command.contains("assay snap restore") }, "\(name)")
       try operation.carryOut(steps)
       let trial = StartTrial(release: server, path: folder + "/restored.etcd")
@@ -202,23 +202,10 @@ private struct Operation {
     self.path = path
   }
 
-  /// The steps of the first finding that has some, the worst first.
-  static func steps(for path: String) throws -> [Verdict.Step] {
-    let findings = try Verdict.of(path).findings
-    for severity in ["error", "warning", "notice"] {
-      for finding in findings where finding.severity == severity {
-        if let steps = finding.repair?.steps, !steps.isEmpty { return steps }
-      }
-      // What matters less does not help with what matters more.
-      if findings.contains(where: { $0.severity == severity }), severity == "error" { return [] }
-    }
-    return []
-  }
-
   /// Verifies, and does what is printed, until nothing is.
   mutating func run() throws {
     for _ in 0..<4 {
-      let steps = try Self.steps(for: path)
+      let steps = try Verdict.steps(for: path)
       guard !steps.isEmpty else { return }
       try carryOut(steps)
     }

@@ -42,7 +42,7 @@ struct RemoteLossTests {
         + " && dd if=/dev/zero of=m1/member/snap/db bs=4096 count=2 conv=notrunc"
     )
     for paths in ["m1 m2 m3", "$M1 $M2 $M3", "m1 $M2 $M3"] {
-      let report = try run("assay verify \(paths)")
+      let report = try run("assay verify -v \(paths)")
       #expect(report.output.contains("Start no member yet"), "\(paths): \(report)")
     }
   }
@@ -67,7 +67,7 @@ struct RemoteLossTests {
     }
     cluster.kill()
     for paths in ["m1 m2 m3", "m1 m2 $M3"] {
-      let report = try run("assay verify \(paths)")
+      let report = try run("assay verify -v \(paths)")
       #expect(report.output.contains(/\n +precious\n/), "\(paths): \(report)")
       #expect(report.status == 4 && report.output.contains("LOSES"), "\(paths): \(report)")
     }
@@ -112,7 +112,7 @@ struct RemoteLossTests {
     try #require(try cluster.keys(0) == ["shared", "other", "end"])
     cluster.kill()
     for paths in ["m1 m2 m3", "m2 m1 m3", "$M1 $M2 $M3"] {
-      let report = try run("assay verify \(paths)")
+      let report = try run("assay verify -v \(paths)")
       #expect(report.status == 4 && report.output.contains(/\n +lost\n/), "\(paths): \(report)")
     }
   }
@@ -123,7 +123,7 @@ struct RemoteLossTests {
     cluster.kill()
     let report = try run(
       "for m in m1 m2; do mv $m data && assay digest data $m.digest > out && mv data $m; done;"
-        + " mv old data && assay verify $PWD/data m1.digest m2.digest"
+        + " mv old data && assay verify -v $PWD/data m1.digest m2.digest"
     )
     #expect(report.output.contains(/data +entry \d+, revision 2; lacks entr/), "\(report)")
   }
@@ -133,7 +133,7 @@ struct RemoteLossTests {
     try cluster.putAndBackUp("later")
     cluster.kill()
     let report = try run(
-      "assay digest m1 night.digest > out && rm -r m1 && mv old m1 && assay verify $M1 night.digest"
+      "assay digest m1 night.digest > out && rm -r m1 && mv old m1 && assay verify -v $M1 night.digest"
     )
     #expect(report.status == 4 && report.output.contains("assay member replace"), "\(report)")
   }
@@ -144,7 +144,7 @@ struct RemoteLossTests {
       "cp -a m1 whole && for m in m1 m2; do truncate -s 1000 $m/member/wal/*.wal;"
         + " dd if=/dev/zero of=$m/member/snap/db bs=4096 seek=2 count=30 conv=notrunc; done;"
         + " for m in m1 m2 m3; do assay digest --with-errors $m $m.digest > out; done;"
-        + " assay verify m1.digest m2.digest m3.digest"
+        + " assay verify -v m1.digest m2.digest m3.digest"
     )
     let step = try #require(report.output.firstMatch(of: /ssh .*set-aside .*\/m1.*/), "\(report)")
     let refused = try run("rm -r m1 && mv whole m1 && \(step.output)")

@@ -68,7 +68,7 @@ struct RepairLawTests {
     let options = ["--alone", "--accept-loss", "--output", directory + ".alone"]
     let repair = try Tool.assay(["repair", directory] + options)
     try #require(repair.status == 1, "\(repair.output)\(repair.errors)")
-    let purposes = try Verdict.of(directory).findings.flatMap { $0.repair?.steps ?? [] }.map(
+    let purposes = try Verdict.steps(for: directory).map(
       \.purpose
     )
     let offer = try #require(purposes.joined(separator: "\n").firstMatch(of: /new ids: assay(.*)/))

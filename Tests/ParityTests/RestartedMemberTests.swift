@@ -93,7 +93,7 @@ struct RestartedMemberTests {
       let single = try desk.run("assay repair m1 \(others) --accept-loss --in-place")
       try #require(single.status == 4, "\(single)")
     }
-    let advice = try desk.run("assay verify m1 m2 m3 early0.db").output
+    let advice = try desk.run("assay verify -v m1 m2 m3 early0.db").output
     #expect(advice.hasPrefix("m1: the database and the WAL have different histories"), "\(advice)")
     let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
     try cluster.run(command + " --accept-loss --in-place")

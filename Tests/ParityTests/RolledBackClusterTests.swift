@@ -53,7 +53,7 @@ struct RolledBackClusterTests {
       try folder.zeroPages(of: name, with: name == "m1" ? "new2-" : "new5-")
       try folder.cutLog(of: name, before: "shared4-")
     }
-    let report = try folder.run("assay verify m1 m2 m3").output
+    let report = try folder.run("assay verify -v m1 m2 m3").output
     try #require(report.contains("Decide which") && !report.contains("\nPlan "), "\(report)")
     #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
   }
@@ -61,7 +61,7 @@ struct RolledBackClusterTests {
   @Test func `the offered repair of a member without a WAL runs beside abandoned copies`() throws {
     try folder.run("rm -r m1/member/wal m2 m3 && mv old/m2 old/m3 .")
     try folder.zeroPages(of: "m1", with: "new2-")
-    let report = try folder.run("assay verify m2 m3 m1 new.db").output
+    let report = try folder.run("assay verify -v m2 m3 m1 new.db").output
     #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
   }
 
@@ -69,7 +69,7 @@ struct RolledBackClusterTests {
     try folder.run("truncate -s 8192 m?/member/snap/db && rm -r m1/member/wal")
     try folder.cutLog(of: "m2", before: "shared6-")
     try folder.flipByteOfLog(of: "m3", in: "shared1-")
-    let report = try folder.run("assay verify m3 old.db new.db m1 m2").output
+    let report = try folder.run("assay verify -v m3 old.db new.db m1 m2").output
     #expect(
       report.contains(/sources +(new.db|m3)\s/) && !report.contains(/Option 1 .*restore old.db/),
       "\(report)"
@@ -92,7 +92,7 @@ struct RolledBackClusterTests {
   {
     try folder.run("rm -r m3 && mv old/m3 . && cp new.db copy.db")
     for name in ["m1", "m2"] { try damageBeforeFork(name) }
-    let report = try folder.run("assay verify m3 m1 m2 new.db copy.db").output
+    let report = try folder.run("assay verify -v m3 m1 m2 new.db copy.db").output
     try #require(report.contains("Decide which") && !report.contains("\nPlan "), "\(report)")
     #expect(report.contains(/history  new.db and copy.db: [^\/]* new0\n/), "\(report)")
     let restore = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)")
@@ -105,7 +105,7 @@ struct RolledBackClusterTests {
     try run("new", count: 8)
     try run("new", count: 8)
     try damageBeforeFork("m3", asZeros: true)
-    let report = try folder.run("assay verify m1 m2 m3 old.db").output
+    let report = try folder.run("assay verify -v m1 m2 m3 old.db").output
     let repair = try #require(report.firstMatch(of: /\n  (assay repair m3 [^|\n]*)/), "\(report)")
     try #require(try folder.run(String(repair.1)).status == 1)
     try cluster.start(0, 2, options: Self.options)
@@ -115,7 +115,7 @@ struct RolledBackClusterTests {
   @Test func `without any WAL or member list, the last line still leads to a repair`() throws {
     try folder.run("rm -r m?/member/wal")
     for name in ["m1", "m2", "m3"] { try folder.zeroPages(of: name, with: "peerURLs") }
-    let report = try folder.run("assay verify m1 m2 m3 new.db").output
+    let report = try folder.run("assay verify -v m1 m2 m3 new.db").output
     #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
   }
 
@@ -124,7 +124,7 @@ struct RolledBackClusterTests {
   {
     try folder.run("rm -r m2 && mv old/m2 . && rm -r m?/member/wal")
     try folder.zeroPages(of: "m1", with: "new2-")
-    let report = try folder.run("assay verify m2 m1 m3").output
+    let report = try folder.run("assay verify -v m2 m1 m3").output
     try #require(report.contains("Decide which history"), "\(report)")
     #expect(report.contains("`assay repair m2 "), "\(report)")
     let name = report.contains("`assay repair m1 ") ? "m1" : "m3"
@@ -138,7 +138,7 @@ struct RolledBackClusterTests {
     try run("next", count: 4)
     try folder.run("rm -r m3 m1/member/wal && mv lagging m3")
     try folder.zeroPages(of: "m1", with: "consistent_index")
-    let report = try folder.run("assay verify m1 m3")
+    let report = try folder.run("assay verify -v m1 m3")
     #expect(report.status == 4 && report.output.contains("\none history\n"), "\(report)")
     #expect(!report.output.contains("Decide"), "\(report)")
     let repair = try folder.run("assay repair m3 m1")
@@ -150,7 +150,7 @@ struct RolledBackClusterTests {
     try folder.damage("m1") { bytes in
       for range in bytes.ranges(of: Array("new7-v".utf8)) { bytes[range.upperBound] ^= 1 }
     }
-    let report = try folder.run("assay verify m1 m2 m3").output
+    let report = try folder.run("assay verify -v m1 m2 m3").output
     #expect(report.contains("N2") && !report.contains("Decide"), "\(report)")
   }
 }

@@ -56,12 +56,12 @@ struct RolledBackMemberTests {
     try cluster.putAndBackUp("later")
     cluster.kill()
     try desk.zeroPages(of: "m1", with: "value of")
-    let report = try desk.run("assay verify m1 m2 m3 early0.db abandoned?.db").output
+    let report = try desk.run("assay verify -v m1 m2 m3 early0.db abandoned?.db").output
     #expect(!report.contains(/N2 +error +m/) && !report.contains("--alone"), "\(report)")
     let command = try #require(report.firstMatch(of: /`(assay verify .*?)`/)?.1, "\(report)")
-    let plan = try desk.run(String(command)).output
+    let plan = try desk.run(command + " -v").output
     try cluster.run(
-      String(try #require(plan.firstMatch(of: /\n  (assay repair .*)/)?.1, "\(plan)"))
+      String(try #require(plan.firstMatch(of: /\n  (assay repair [^|\n]*)/)?.1, "\(plan)"))
     )
     try cluster.start(0, 1, 2)
     #expect(try cluster.keys(0) == ["early", "later"])

@@ -68,7 +68,7 @@ struct RunOnCutLogTests {
     try folder.run("cp -a m served")
     let server = try folder.start("served")
     let (values, revision) = (try server.values(), try server.facts().revision)
-    let report = try folder.verify("m")
+    let report = try folder.run("assay verify m")
     #expect(report.output.contains("rows that no entry of its WAL has made"), "\(report)")
     #expect(!report.output.contains("last writes are not in the database"), "\(report)")
     try #require(

@@ -31,10 +31,11 @@ struct RunningLeaderTests {
     cluster.kill(2)
   }
 
-  /// Starts `m3` as a member that `assay member replace` has added, and returns its keys.
-  private func keysOfNewThird(options: [String] = []) throws -> Set<String> {
-    try cluster.run("rmdir m3/member/snap/db")
+  /// Adds `m3` by a command, starts it, promotes it by the same command, and returns its keys.
+  private func keysOfNewThird(by command: String, options: [String] = []) throws -> Set<String> {
+    try cluster.carryOut([command, "rmdir m3/member/snap/db"])
     try cluster.start(2, options: options + ["--initial-cluster-state", "existing"])
+    try cluster.carryOut([command])
     try cluster.waitForLeader(2)
     return try cluster.keys(2)
   }
@@ -93,10 +94,9 @@ struct RunningLeaderTests {
     let texts = plan.steps.map(\.command) + [plan.summary]
     try #require(texts.contains { $0.contains("assay member replace") }, "\(plan)")
     try #require(!plan.steps.contains { $0.command.contains("--alone") }, "\(plan)")
-    try cluster.carryOut([
+    let command =
       "assay member replace m3 --name m3 --endpoints \(cluster.members[0].clientURL) --no-start --yes"
-    ])
-    #expect(try keysOfNewThird() == ["shared", "later"])
+    #expect(try keysOfNewThird(by: command) == ["shared", "later"])
   }
 
   @Test func `the forecast for a truncated WAL names the panic beside the old leader`() throws {
@@ -127,8 +127,7 @@ struct RunningLeaderTests {
       summary.firstMatch(of: /`(assay member replace m3 .*?)`/),
       "\(summary)"
     )
-    try cluster.carryOut([String(command.1)])
-    #expect(try keysOfNewThird() == ["shared", "later"])
+    #expect(try keysOfNewThird(by: String(command.1)) == ["shared", "later"])
     let after = try Comparison.of("m3/member.old", "m3", "m1", "m2", in: cluster.folder)
     #expect(!after.recovery.summary.contains("To add it again"), "\(after.recovery.summary)")
   }
@@ -144,8 +143,8 @@ struct RunningLeaderTests {
       "assay member replace m3 --name m3 --endpoints \(cluster.members[0].clientURL) --no-start --yes"
     let refusal = try folder.run(replace + " 2>&1")
     #expect(refusal.status == 4 && refusal.output.contains("member set-aside DIR"), "\(refusal)")
-    try cluster.carryOut(["assay member set-aside m3", replace])
-    #expect(try keysOfNewThird() == ["shared"])
+    try cluster.carryOut(["assay member set-aside m3"])
+    #expect(try keysOfNewThird(by: replace) == ["shared"])
   }
 
   @Test func `members with their own WAL directories are compared by the printed digests`() throws {
@@ -159,7 +158,7 @@ struct RunningLeaderTests {
           .replacing("WAL", with: "w\(number)").description
       )
     }
-    let report = try folder.run("assay verify m1 d2 d3 --wal-dir w1")
+    let report = try folder.run("assay verify -v m1 d2 d3 --wal-dir w1")
     #expect(
       report.status == 0 && report.output.contains("no committed entry is missing"),
       "\(report)"
@@ -178,7 +177,10 @@ struct RunningLeaderTests {
       "\(refusal)"
     )
     .output.replacing("NAME", with: "m3").replacing("URL", with: cluster.members[0].clientURL)
-    try cluster.carryOut([command + " --yes"])
-    #expect(try keysOfNewThird(options: ["--wal-dir", folder.path("w3")]) == ["shared"])
+    #expect(
+      try keysOfNewThird(by: command + " --yes", options: ["--wal-dir", folder.path("w3")]) == [
+        "shared"
+      ]
+    )
   }
 }

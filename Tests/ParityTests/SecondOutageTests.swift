@@ -76,7 +76,7 @@ struct SecondOutageTests {
     let member = try desk.start("m")
     try member.control("put", "later", "1")
     member.kill()
-    let report = try desk.run("assay verify m old").output
+    let report = try desk.run("assay verify -v m old").output
     #expect(report.contains("Start m") && !report.contains("assay repair old"), "\(report)")
   }
 
@@ -103,7 +103,7 @@ struct SecondOutageTests {
     try cluster.control(0, "snapshot", "save", desk.path("backup.db"))
     cluster.kill()
     try desk.run("rm -r m?/member/wal")
-    let report = try desk.run("assay verify m1 m2 m3").output
+    let report = try desk.run("assay verify -v m1 m2 m3").output
     let command = try #require(report.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(report)")
     let own = command.replacing("NAME=URL", with: "m1=\(cluster.members[0].peerURL)")
     try cluster.run(own + " --accept-loss --in-place")

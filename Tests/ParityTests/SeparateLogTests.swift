@@ -75,7 +75,7 @@ struct SeparateLogTests {
   private func valuesAfterPrintedRepair(of server: Peer, with option: String) throws -> String {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
-    let report = try folder.run("assay verify m --wal-dir wal")
+    let report = try folder.run("assay verify -v m --wal-dir wal")
     let printed = try Regex("assay repair .*\(option).*--accept-loss")
     let command = try #require(report.output.firstMatch(of: printed), "\(report)")
     let repair = try folder.run(String(command.0))
@@ -125,10 +125,13 @@ struct SeparateLogTests {
     try server.control("put", "key", "value")
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
-    let lost = try folder.run("rm -r wal && assay verify m --wal-dir wal")
+    let lost = try folder.run("rm -r wal && assay verify -v m --wal-dir wal")
     #expect(lost.status == 8 && lost.errors.contains("make it first"), "\(lost)")
-    let report = try folder.run("mkdir wal && assay verify m --wal-dir wal")
-    let command = try #require(report.output.firstMatch(of: /next: (assay repair .*)/), "\(report)")
+    let report = try folder.run("mkdir wal && assay verify -v m --wal-dir wal")
+    let command = try #require(
+      report.output.firstMatch(of: /\n  (assay repair [^|\n]*)/),
+      "\(report)"
+    )
     #expect(try folder.run(String(command.1)).status == 1)
     #expect(try start("wal").keys() == ["key"])
   }

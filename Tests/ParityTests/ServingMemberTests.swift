@@ -77,7 +77,7 @@ struct ServingMemberTests {
       done) >/dev/null 2>&1 &
       for n in $(seq 300); do [ -e busy ] || sleep 0.1; done
       for n in $(seq \(rounds)); do for option in '' '' '' "--endpoints $ETCDCTL_ENDPOINTS"; do
-        assay verify -q --fail-on warning d $option; echo $?
+        assay verify -v -q --fail-on warning d $option; echo $?
       done; done
       touch stop; wait; test -e busy
       """
@@ -98,7 +98,7 @@ struct ServingMemberTests {
     try host.prepare("etcdctl put next value; etcdctl snapshot save s.db")
     try #require(try host.peer.control("get", "fixed", "--print-value-only") == "Original\n")
     for option in ["", "--endpoints $ETCDCTL_ENDPOINTS"] {
-      let run = try host.run("assay verify d \(option)")
+      let run = try host.run("assay verify -v d \(option)")
       #expect(
         run.status == 4 && run.output.contains("C2") && run.output.contains("fixed"),
         "\(run)"
@@ -112,7 +112,7 @@ struct ServingMemberTests {
     try cluster.start(0, 1, 2)
     let writers = try cluster.putUntilKilled()
     let paths = ["m1", "m2", "m3"].map { cluster.folder + "/" + $0 }
-    let run = try Tool.assay(["verify", "--fail-on", "warning"] + paths)
+    let run = try Tool.assay(["verify", "-v", "--fail-on", "warning"] + paths)
     cluster.kill()
     for writer in writers { writer.waitUntilExit() }
     #expect(run.status == 0 && run.output.contains("whether a quorum has"), "\(run)")
@@ -126,23 +126,24 @@ struct ServingMemberTests {
     try host.prepare(
       "etcdctl put a 1; etcdctl snapshot save s.db; etcdctl put b original; etcdctl defrag; cp -a d killed"
     )
-    try #require(try host.run("assay verify killed").status == 4)
+    try #require(try host.run("assay verify -v killed").status == 4)
     #expect(
-      try host.run("assay verify -q --fail-on warning d") == Run(status: 0, output: "", errors: "")
+      try host.run("assay verify -v -q --fail-on warning d")
+        == Run(status: 0, output: "", errors: "")
     )
     try host.prepare(changeValue)
-    #expect(try host.run("assay verify d").status == 4)
+    #expect(try host.run("assay verify -v d").status == 4)
   }
 
   @Test func `the server of another member is refused, and an alarm fails on request`() throws {
     let (host, other) = (try Host(.v3_5, options: ["--quota-backend-bytes", "1"]), try Host(.v3_5))
-    let wrong = try host.run("assay verify d --endpoints \(other.peer.endpoint)")
+    let wrong = try host.run("assay verify -v d --endpoints \(other.peer.endpoint)")
     #expect(wrong.status == 8 && wrong.errors.contains("belongs to"), "\(wrong)")
     try host.prepare(
       "! etcdctl put a b; etcdctl alarm list | grep NOSPACE; etcdctl snapshot save s.db"
     )
-    #expect(try host.run("assay verify d").status == 0)
-    #expect(try host.run("assay verify d --fail-on-alarm").status == 4)
+    #expect(try host.run("assay verify -v d").status == 0)
+    #expect(try host.run("assay verify -v d --fail-on-alarm").status == 4)
   }
 
   @Test(arguments: Release.allCases)

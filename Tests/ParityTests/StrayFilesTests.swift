@@ -26,9 +26,9 @@ struct StrayFilesTests {
       "mkdir lost+found && mv m/member/wal/*.wal lost+found/#12 && cp old m/member/snap/db"
     )
     #expect(try folder.run("assay repair m lost+found --keep database").status == 4)
-    let report = try folder.run("assay verify m lost+found").output
+    let report = try folder.run("assay verify -v m lost+found").output
     #expect(!report.hasSuffix("clean\n"))
-    let step = try #require(report.firstMatch(of: /next: (assay repair .*)/), "\(report)").1
+    let step = try #require(report.firstMatch(of: /\n  (assay repair [^|\n]*)/), "\(report)").1
     let repair = try folder.run(String(step))
     try #require(repair.status == 1, "\(repair)")
     #expect(try folder.start("m").keys() == Self.keys)
@@ -37,7 +37,7 @@ struct StrayFilesTests {
   @Test func `a repair uses the file that a defragmentation has left`() throws {
     try folder.run("head -c -32 late.db >m/member/snap/db.tmp.7 && rm m/member/snap/db")
     try folder.flipByteOfLog(of: "m", in: "value of middle")
-    let report = try folder.run("assay verify m").output
+    let report = try folder.run("assay verify -v m").output
     #expect(report.contains("m/member/snap/db.tmp.7") && !report.contains("LOSES"), "\(report)")
     #expect(try folder.run("assay repair m --in-place").status == 1)
     #expect(try folder.start("m").keys() == Self.keys)
@@ -52,7 +52,7 @@ struct StrayFilesTests {
     try server.control("snapshot", "save", folder.path("other.db"))
     server.kill()
     try folder.run("rm -r m/member/wal && : >m/member/snap/db && echo x >>m/member/snap/db")
-    let report = try folder.run("assay verify m early.db late.db other.db")
+    let report = try folder.run("assay verify -v m early.db late.db other.db")
     #expect(report.status == 4 && !report.output.contains("\nPlan "), "\(report)")
     #expect(
       ["late.db", "other.db"].allSatisfy { report.output.contains("): restore \($0)") },
@@ -69,7 +69,7 @@ struct StrayFilesTests {
       """
       db=m/member/snap/db; touch running
       while test -e running; do flock $db sh -c "touch $db; sleep 0.5"; done >/dev/null 2>&1 &
-      sleep 0.2; timeout 100 "$ASSAY" verify m; status=$?; rm running; wait; exit $status
+      sleep 0.2; timeout 100 "$ASSAY" verify -v m; status=$?; rm running; wait; exit $status
       """
     )
     #expect(run.status == 4, "\(run)")

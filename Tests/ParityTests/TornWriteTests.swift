@@ -82,7 +82,7 @@ struct TornWriteTests {
     for number in 0..<12 { try cluster.control(0, "put", "other", "\(number)") }
     try cluster.putAndBackUp("later")
     cluster.kill()
-    let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2")
+    let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify -v m1 m2")
     #expect(report.status == 0 && report.output.contains("may be lost"), "\(report)")
   }
 }

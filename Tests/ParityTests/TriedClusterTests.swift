@@ -56,7 +56,7 @@ struct TriedClusterTests {
     try force(0) { try cluster.control(0, "put", "only-first", "value") }
     try force(1) { try cluster.control(1, "put", "only-second", "value") }
     try force(2) { try cluster.control(2, "put", "only-third", "value") }
-    let report = try run("verify m1 m2 m3").output
+    let report = try run("verify -v m1 m2 m3").output
     let counts = report.matches(of: /it lacks (\d+) keys? of the others/).map { Int($0.1) }
     #expect(counts == [2, 2, 4], "\(report)")
   }
@@ -117,7 +117,7 @@ struct TriedClusterTests {
     try cluster.putAndBackUp("today")
     cluster.kill()
     try cluster.run("mv m1/member m1/member.bak && cp -a yesterday m1/member")
-    let report = try run("verify m1 m2 m3 m1/member.bak")
+    let report = try run("verify -v m1 m2 m3 m1/member.bak")
     #expect(report.status == 4 && report.output.contains("N4  error   m1:"), "\(report)")
     #expect(try run("verify m1/member.bak m2 m3 yesterday").status == 0)
   }

@@ -42,7 +42,7 @@ struct UnelectedMembersTests {
     try cluster.run("rm -r m1 m2")
     try campaign([0, 1], in: cluster)
     for wiped in ["m1", "m2", "m1 m2"] {
-      let report = try folder.run("assay verify \(wiped) m4 m5")
+      let report = try folder.run("assay verify -v \(wiped) m4 m5")
       #expect(report.status == 4 && report.output.contains("\nN5  error"), "\(report)")
       let summary = report.output.split(separator: "\n").last ?? ""
       #expect(

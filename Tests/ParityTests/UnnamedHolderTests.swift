@@ -26,7 +26,7 @@ struct UnnamedHolderTests {
     try cluster.start(0, options: Self.options)
     try cluster.run("until test -e m1/member/wal/*.broken; do sleep 0.1; done; sleep 1")
     cluster.kill()
-    let verify = { try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2") }
+    let verify = { try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify -v m1 m2") }
 
     var report = try verify()
     #expect(report.output.contains("\nBefore you start or change any member"), "\(report)")

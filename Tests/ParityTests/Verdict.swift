@@ -30,16 +30,11 @@ struct Verdict: Decodable {
     }
   }
 
-  /// A finding, and what helps.
+  /// A finding.
   struct Finding: Decodable {
     var id: String
     var severity: String
-    var repair: Repair?
-  }
 
-  /// The part of a finding with the commands that help.
-  struct Repair: Decodable {
-    var steps: [Step]?
   }
 
   /// A command as it is printed, with what is said of it.
@@ -50,6 +45,11 @@ struct Verdict: Decodable {
   }
 
   var targets: [Target]
+
+  /// Returns the steps that `assay verify` has for a path.
+  static func steps(for path: String) throws -> [Step] {
+    try PrintedPlan(json: Tool.assay("verify", path, "-w", "json").output).changes.map(Step.init)
+  }
 
   /// Runs `assay verify` on a directory.
   static func of(_ path: String) throws -> Target {

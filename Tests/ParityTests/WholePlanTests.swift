@@ -59,9 +59,10 @@ struct WholePlanTests {
     try cluster.waitForLeader(0)
     try cluster.control(0, "put", "new", "value")
     try cluster.commitAndKill(0)
-    let first = try shell("assay verify m1", cluster).output
+    let first = try shell("assay verify -v m1", cluster).output
     let lead = try #require(PrintedPlan.options(in: first).first, "\(first)")
-    let report = try shell(lead.shell, cluster).output
+    let report = try shell(lead.shell.replacing("assay verify ", with: "assay verify -v "), cluster)
+      .output
     let old = move.contains("old") ? "m1-old-1720424170" : "m1/default.etcd"
     #expect(try follow(report, "history of \(old);", cluster) == [Set((1...9).map { "old\($0)" })])
   }
@@ -69,10 +70,11 @@ struct WholePlanTests {
   @Test func `the database of a deleted directory is saved before etcd is stopped`() throws {
     let cluster = try lone(keys: ["a", "b"])
     try cluster.run("rm -r m1/member backup.db")
-    let first = try shell("assay verify m1", cluster).output
+    let first = try shell("assay verify -v m1", cluster).output
     let lead = try #require(PrintedPlan.options(in: first).first, "\(first)")
     #expect(!lead.shell.contains("member wait"))
-    let report = try shell(lead.shell, cluster).output
+    let report = try shell(lead.shell.replacing("assay verify ", with: "assay verify -v "), cluster)
+      .output
     cluster.kill()
     #expect(try follow(report, "restore", cluster) == [["a", "b"]])
   }
@@ -81,10 +83,10 @@ struct WholePlanTests {
     let cluster = try lone(keys: ["a", "b"])
     cluster.kill()
     try cluster.run("LC_ALL=C sed -i 's/value of a/VALUE of a/g' m1/member/snap/db")
-    let stopped = PrintedPlan.options(in: try shell("assay verify m1", cluster).output)
+    let stopped = PrintedPlan.options(in: try shell("assay verify -v m1", cluster).output)
     try cluster.start(0, options: Self.quick)
     try cluster.waitForLeader(0)
-    let report = try shell("assay verify m1", cluster).output
+    let report = try shell("assay verify -v m1", cluster).output
     cluster.kill()
     #expect(PrintedPlan.options(in: report).map(\.heading) == stopped.map(\.heading), "\(report)")
     #expect(try follow(report, "(whole)", cluster) == [["a", "b"]])
@@ -98,7 +100,7 @@ struct WholePlanTests {
     for key in ["b", "c"] { try cluster.control(0, "put", key, "later") }
     try cluster.commitAndKill(0)
     try cluster.run("mkdir archive && cp m1/member/wal/*.wal archive && rm -r m1/member")
-    let report = try shell("assay verify m1 backup.db archive", cluster).output
+    let report = try shell("assay verify -v m1 backup.db archive", cluster).output
     let keys = try follow(report, "segments", cluster)
     // The WAL may not show yet that its last entry is committed.
     #expect(keys.count == 1 && keys[0].isSuperset(of: ["a", "b"]))
@@ -121,7 +123,7 @@ struct WholePlanTests {
     try cluster.waitForLeader(0)
     try cluster.control(0, "put", "alone", "value")
     try cluster.commitAndKill(0)
-    let report = try shell("assay verify m1 m2 m3", cluster).output
+    let report = try shell("assay verify -v m1 m2 m3", cluster).output
     #expect(report.hasPrefix("the cluster has split after revision 2: "), "\(report)")
     #expect(try follow(report, heading, cluster) == Array(repeating: ["shared", key], count: 3))
   }
@@ -142,7 +144,7 @@ struct WholePlanTests {
     try cluster.waitForLeader(0)
     try cluster.control(0, "del", "deleted")
     try cluster.commitAndKill(0)
-    let report = try shell("assay verify m1 m2 m3", cluster).output
+    let report = try shell("assay verify -v m1 m2 m3", cluster).output
     #expect(
       report.contains(#/it has deleted 1 key that the others still have:\s+deleted\n/#),
       "\(report)"
@@ -168,7 +170,7 @@ struct WholePlanTests {
       "! etcdctl --endpoints \(cluster.members[leader].clientURL) --command-timeout 2s put last v"
     )
     cluster.kill()
-    let report = try shell("assay verify m1 m2 m3", cluster).output
+    let report = try shell("assay verify -v m1 m2 m3", cluster).output
     #expect(report.contains("Start no other member"), "\(report)")
     #expect(try follow(report, "start", cluster) == Array(repeating: ["shared", "last"], count: 3))
   }

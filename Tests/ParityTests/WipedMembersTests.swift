@@ -32,7 +32,7 @@ struct WipedMembersTests {
     try cluster.control(0, "put", "forced", "value")
     try cluster.control(0, "snapshot", "save", folder.path("commit.db"))
     cluster.kill()
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(
       report.output.contains(/\n +forced\n/) && !report.output.contains(/\n +pending\n/),
       "\(report)"
@@ -49,7 +49,7 @@ struct WipedMembersTests {
       #expect(throws: PeerError.self) { try cluster.waitForLeader(place) }
     }
     cluster.kill()
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(
       report.status == 4 && report.output.contains("`assay repair m3 m1 m2 --alone`"),
       "\(report)"
@@ -90,7 +90,7 @@ struct WipedMembersTests {
   @Test func `beside a wiped quorum, the last member is not said to have every entry`() throws {
     try putWithoutFirst()
     for place in 1...2 { try wipe(place) }
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(report.status == 4 && report.output.contains("may lack entries after"), "\(report)")
     #expect(!report.output.contains("has every entry"), "\(report)")
     try cluster.run("assay repair m1 m2 m3 --alone --output new --accept-loss")
@@ -99,9 +99,9 @@ struct WipedMembersTests {
 
   @Test func `a lagging member beside a backup is not said to have every entry`() throws {
     try putWithoutFirst()
-    let report = try assay("verify m1 shared0.db").output
+    let report = try assay("verify -v m1 shared0.db").output
     #expect(report.contains("has all that these files show"), "\(report)")
-    #expect(try assay("verify m2 m3").output.contains("has every entry"))
+    #expect(try assay("verify -v m2 m3").output.contains("has every entry"))
   }
 
   @Test func `a wiped member and a lagging one are not a history to choose`() throws {
@@ -117,7 +117,7 @@ struct WipedMembersTests {
   @Test func `a member that was started on an empty directory does not complete a quorum`() throws {
     try putWithoutFirst()
     try wipe(1)
-    let report = try assay("verify m1 m2")
+    let report = try assay("verify -v m1 m2")
     #expect(report.status == 4 && report.output.contains("N5  error   m2"), "\(report)")
     let command = try #require(report.output.firstMatch(of: /`(assay repair m1 .*?)`/), "\(report)")
     #expect(try folder.run(String(command.1)).output.contains("LOSES perhaps the last writes"))
@@ -160,7 +160,7 @@ struct WipedMembersTests {
     try cluster.putAndBackUp("last")
     cluster.kill()
     try cluster.run("rm m?/member/wal/* m?/member/snap/db")
-    let report = try assay("verify m1 m2 m3 last0.db").output
+    let report = try assay("verify -v m1 m2 m3 last0.db").output
     let command = try #require(report.firstMatch(of: /`(assay repair m1 .*?)`/), "\(report)").1
       .replacing("NAME=URL", with: "m1=\(cluster.members[0].peerURL)")
     let repair = try folder.run("\(command) --output new --accept-loss")
@@ -176,7 +176,7 @@ struct WipedMembersTests {
       #expect(throws: PeerError.self) { try cluster.waitForLeader(place) }
       cluster.kill()
     }
-    let report = try assay("verify m1 m2 m3 shared0.db")
+    let report = try assay("verify -v m1 m2 m3 shared0.db")
     #expect(report.status == 4, "\(report)")
     let restore = try #require(report.output.firstMatch(of: /`(assay snap .*?)`/), "\(report)")
     try cluster.run(String(restore.1))
@@ -191,7 +191,7 @@ struct WipedMembersTests {
     cluster.kill()
     for place in 0...1 { try wipe(place) }
     try cluster.run("rm -r m3/member/wal")
-    let report = try assay("verify m1 m2 m3 shared0.db").output
+    let report = try assay("verify -v m1 m2 m3 shared0.db").output
     let command = try #require(report.firstMatch(of: /`(assay repair .*?)`/), "\(report)").1
       .replacing("NAME=URL", with: "m3=\(cluster.members[2].peerURL)")
     try cluster.run("\(command) --output new --accept-loss")
@@ -207,7 +207,7 @@ struct WipedMembersTests {
       #expect(try cluster.keys(1).isEmpty)
       cluster.kill()
     }
-    let advice = try assay("verify m1 m2 m3").output
+    let advice = try assay("verify -v m1 m2 m3").output
     let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
     try cluster.run("\(restore.1) --accept-loss")
     #expect(try folder.start("NEW").keys() == ["shared"])
@@ -228,7 +228,7 @@ struct WipedMembersTests {
       if isLast { _ = try? cluster.control(0, "put", "skipped", "x", "--command-timeout", "1s") }
       cluster.kill()
     }
-    let report = try assay("verify m1 m2 m3 later0.db").output
+    let report = try assay("verify -v m1 m2 m3 later0.db").output
     #expect(!report.contains(/Option 1 .*restore later0.db/), "\(report)")
     let command = try #require(report.firstMatch(of: /`(assay repair .*?)`/), "\(report)").1
     try cluster.run("\(command) --output new --accept-loss")
@@ -246,7 +246,7 @@ struct WipedMembersTests {
           + "--name \(member.name) --initial-cluster \(all) --initial-advertise-peer-urls \(member.peerURL)"
       )
     }
-    let report = try assay("verify m1 m2 m3 shared0.db later0.db")
+    let report = try assay("verify -v m1 m2 m3 shared0.db later0.db")
     #expect(report.status == 4 && report.output.contains(/\n +later\n/), "\(report)")
     try cluster.start(0, 1, 2, options: Self.options)
     #expect(try cluster.keys(0) == ["shared"] && cluster.keys(1) == ["shared", "later"])
@@ -268,9 +268,9 @@ struct WipedMembersTests {
     try cluster.start(0, 1, 2, options: Self.options)
     #expect(try cluster.keys(0).isEmpty)
     cluster.kill()
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(report.status == 4 && report.output.contains("a new, empty cluster"), "\(report)")
-    let advice = try assay("verify m1 m2 m3 shared0.db").output
+    let advice = try assay("verify -v m1 m2 m3 shared0.db").output
     let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
     try cluster.run(String(restore.1))
     #expect(try folder.start("NEW").keys() == ["shared"])
@@ -280,9 +280,9 @@ struct WipedMembersTests {
     cluster.kill()
     try cluster.run("mkdir -p copies/h2 copies/h3 && mv m2 copies/h2 && mv m3 copies/h3")
     try cluster.run("mv shared?.db copies")
-    let report = try assay("verify m1 copies").output
+    let report = try assay("verify -v m1 copies").output
     #expect(report.contains("First verify with copies/h2/m2 and copies/h3/m3 too"), "\(report)")
-    let named = try assay("verify m1 copies copies/h2/m2 copies/h3/m3")
+    let named = try assay("verify -v m1 copies copies/h2/m2 copies/h3/m3")
     #expect(named.status == 0 && named.output.contains("\nStart m1, "), "\(named)")
   }
 
@@ -292,7 +292,7 @@ struct WipedMembersTests {
     try cluster.start(0, 1, options: Self.options)
     #expect(try cluster.keys(0).isEmpty)
     cluster.kill()
-    let report = try assay("verify m1 m2 m3")
+    let report = try assay("verify -v m1 m2 m3")
     #expect(report.output.contains("before. For m3: `assay repair m3 --alone`"), "\(report)")
     #expect(!report.output.contains("needs no repair"), "\(report)")
   }
@@ -332,7 +332,7 @@ struct WipedMembersTests {
       "rm m1/member/snap/db; f=$(ls m1/member/wal/*.wal); at=$(head -c 99999 $f | grep -abo xxxxx"
         + " | head -n 1 | cut -d: -f1); printf y | dd of=$f bs=1 seek=$at conv=notrunc"
     )
-    let report = try assay("verify m1")
+    let report = try assay("verify -v m1")
     #expect(report.output.contains(/assay member replace m1 .*--user=root/), "\(report)")
   }
 }

@@ -82,7 +82,10 @@ struct ReportPageTests {
       let (page, reports) = try draw(recipe.files())
       let header = part(of: page, "<body>\n<header", "</header>")
       #expect(header.contains("<h1>" + reports[0].groups.verdictText), "\(recipe.name)")
-      guard let step = reports[0].groups.flatMap(\.steps).first else { continue }
+      let setting = Recovery.Setting(
+        RepairPlanner(InMemoryFileSystem(recipe.files()), runner: SerialRunner())
+      )
+      guard let step = try Recovery(of: reports, setting).plan.steps.first else { continue }
       let command: Markup = "\(step.command.text)"
       let lines = part(of: header, "<pre>", "</pre>").split(separator: "\n")
       let first = lines.first { !$0.hasPrefix("#") && $0 != "(set -e" }

@@ -56,7 +56,7 @@ private func writeDigest(_ arguments: ParsedArguments, _ output: Output) throws 
     )
   }
   let tell: (String) -> Void = file == "-" ? output.remark : { output.line($0) }
-  if result.worstSeverity == .error { result.lines(output.form(isBrief: true)).forEach(tell) }
+  if result.worstSeverity == .error { result.briefLines(output.form()).forEach(tell) }
   for failure in result.failures { output.remark("assay digest: \(failure)") }
   guard result.failures.isEmpty, result.isSound || despiteErrors, let report = result.reports.first
   else {

@@ -5,6 +5,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
+internal import Deployments
 internal import Findings
 internal import RemoteFiles
 internal import SystemIO
@@ -124,6 +125,7 @@ struct RepairRun {
 
   private func repairInPlace() throws {
     let member = try repair.replaceMember(acceptsLoss: true)
+    try output.removeTombstone(in: repair.plan.path)
     let after = clientLines + repair.quorumLines + member.lines
 
     for line in ["repaired in place, synced and verified; \(startAdvice)"] + after { tell(line) }
@@ -160,6 +162,16 @@ extension DataDirLayout {
 }
 
 extension Output {
+  /// Removes the file for which k3s or RKE2 would discard the new files of a data directory.
+  func removeTombstone(in path: String) throws {
+    guard let product = RancherProduct(owning: path),
+      let file = product.keeping(path, on: userFiles)?.allWords.last
+    else { return }
+    try userFiles.remove(file)
+    try userFiles.syncDirectory(path)
+    remark("removed \(shown(file)), for which \(product.title) would set the directory aside")
+  }
+
   /// Finishes the exchange that a killed run has left in a data directory.
   ///
   /// - Returns: Where everything is; nil if `member` has the files that it had before that run.

@@ -14,9 +14,10 @@ extension Output {
   func show(_ result: Verification, _ arguments: ParsedArguments, isBrief: Bool = false)
     -> ExitStatus
   {
-    let form = form(listsAll: arguments.has(.listAll), isBrief: isBrief)
+    let form = form(listsAll: arguments.has(.listAll))
     switch arguments.writeOut {
     case .json: json(result.write)
+    case .simple where isBrief && !form.listsAll: for text in result.briefLines(form) { line(text) }
     case .simple: for text in result.lines(form) { line(text) }
     case .table: for text in result.lines(form, each: tableLines) { line(text) }
     }
@@ -24,10 +25,8 @@ extension Output {
   }
 
   /// Returns the width, the colors and the amount of detail for reports.
-  func form(listsAll: Bool = false, isBrief: Bool = false) -> ReportForm {
-    var form = ReportForm(columnCount: columnCount, listsAll: listsAll, paint: paint)
-    form.isBrief = isBrief && !listsAll
-    return form
+  func form(listsAll: Bool = false) -> ReportForm {
+    ReportForm(columnCount: columnCount, listsAll: listsAll, paint: paint)
   }
 
   private func tableLines(_ report: TargetReport, _ form: ReportForm) -> [String] {

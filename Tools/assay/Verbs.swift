@@ -51,7 +51,7 @@ extension Command {
       do. That includes a lost quorum. `assay VERB -h` has the details of each verb.
       """,
     [
-      under("IF ETCD DOES NOT START", verify.orCalled("check"), repair, explain, member),
+      under("IF ETCD DOES NOT START", verify.orCalled("check"), recover, repair, explain, member),
       under(
         "BACK UP, RESTORE, UNDO",
         snapBackup.withoutGroup,

@@ -29,17 +29,17 @@ extension Command {
       Two files of different histories are named, with their first difference. Beside another
       path, a folder of backups stands for all of them.
 
-      The plan comes last: every command up to a serving cluster. Where something is lost, it has
-      several options, each with its loss. Name the directory of each member, also an empty one.
+      The report says what has happened, what a repair loses, and the `assay recover` that
+      carries it out; -v has every step. Name the directory of each member, also an empty one.
       With --alone, the members that are not named count as lost for good.
 
       A path ssh://[USER@]HOST/PATH is verified by assay on that host, and only checksums travel.
       A file of `assay digest` stands for its member; beside that member, it proves the values
       that are older than the WAL.
 
-      With --deployment, the printed steps stop and start etcd by its supervisor, and have its
-      certificates. The file also gives PATH and --wal-dir. Without PATH and without that option,
-      the member of this host is looked for in the usual places of kubeadm, systemd, k3s and RKE2.
+      The steps stop and start etcd by its supervisor, and have its certificates. Each host is
+      searched for that in the usual places of kubeadm and systemd; --deployment names it, and also
+      gives PATH and --wal-dir. Without PATH, the member of this host is taken.
 
       --html also writes the report as one self-contained page, with a map of the database's
       pages, a timeline of the WAL, the space by prefix, and the members side by side.
@@ -55,7 +55,8 @@ extension Command {
       """,
     arguments: [.verifiedPaths],
     options: [
-      .verbose, .reportFormat, .failOn, .listAll, alone, noReplay, html, .redact, .logDirectory,
+      .verbose, .reportFormat, .failOn, .listAll, .othersLost, noReplay, html, .redact,
+      .logDirectory,
       .deployment, .unit,
     ]
       + Option.hosts + Option.nightly,
@@ -72,9 +73,14 @@ extension Command {
   )
 }
 
+extension Option {
+  /// `--alone` of the verbs that plan a recovery.
+  static let othersLost = flag("alone", "the members that are not named are lost for good")
+}
+
 extension Argument {
   /// Paths to verify.
-  fileprivate static let verifiedPaths = Argument(
+  static let verifiedPaths = Argument(
     "PATH",
     "data directory, part of one, database or backup",
     count: .any
@@ -82,7 +88,7 @@ extension Argument {
 }
 
 private let html = Option.text("html", "FILE", "also write a page for a browser; must not exist")
-private let alone = Option.flag("alone", "the members that are not named are lost for good")
+
 private let noReplay = Option.flag(
   "no-replay",
   "do not compare the rows with the WAL"
@@ -94,7 +100,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   options.walDirectory = arguments.text(.logDirectory)
   (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
   (options.replays, options.redacts) = (!arguments.has(noReplay), output.redaction == .on)
-  options.areOthersLost = arguments.has(alone)
+  options.areOthersLost = arguments.has(.othersLost)
   let result = try nightly.verify(
     arguments.all(.verifiedPaths),
     options,

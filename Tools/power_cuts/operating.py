@@ -13,6 +13,8 @@ from .plans import Option
 PREPARATION_COUNT_MAX = 3
 PATIENCE_SECONDS = 180
 VERIFY_STATUSES = (0, 4, 8)
+LINE_COUNT_MAX = 30
+STARTER = 'while IFS= read -r line; do echo "$line"; [[ $line != "  etcd "* ]] || eval "nohup $line >>etcd.log 2>&1 </dev/null &"; done'
 
 
 class Stuck(Exception):
@@ -27,10 +29,12 @@ class Operator:
     """Follows a plan in one folder. The servers that it starts go on running."""
 
     def __init__(self, folder: Path, programs: list[Path], backups: list[Path], turn: int) -> None:
-        """Successive turns take the text and the JSON of the first option, then those of the next."""
-        self.folder, self.reads_text, self.choice = folder, turn % 2 == 0, turn // 2
+        """Every second turn runs the one command of the report. The others take the steps of `-v` and of the JSON."""
+        self.folder, self.runs_command, self.reads_text = folder, turn % 2 == 0, turn % 4 == 1
+        self.choice = 0 if self.runs_command else turn // 4
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
         self.environment["PATH"] = os.pathsep.join([*map(str, programs), os.environ["PATH"]])
+        self.environment["XDG_STATE_HOME"] = str(folder.resolve() / "state")
         self.backups = {path: path.read_bytes() for path in backups}
         self.transcript, self.situations, self.command_count = list[str](), list[str](), 0
         self.offers = list[Option]()  # of the last plan
@@ -39,6 +43,10 @@ class Operator:
         """Returns the option that it has followed to the end."""
         for _ in range(1 + PREPARATION_COUNT_MAX):
             option = self.choose(verify)
+            if self.runs_command and option.grade:
+                self.command_count += 1
+                self.run_printed_command(verify)
+                return option
             self.command_count += len(option.commands())
             for count, piece in enumerate(option.pieces, 1):
                 verifies = not option.grade and count == len(option.pieces)
@@ -50,8 +58,16 @@ class Operator:
                 raise Stuck(f"no plan: an option without a grade ends with `{verify}`")
         raise Stuck(f"no plan: still no grade after {PREPARATION_COUNT_MAX} preparations")
 
+    def run_printed_command(self, verify: str) -> None:
+        """Runs `assay recover` as the short report has it, and starts each member that it asks for."""
+        report = self.type(verify, VERIFY_STATUSES).splitlines()
+        commands = [line.strip() for line in report if line.startswith("  assay recover ")]
+        if len(report) > LINE_COUNT_MAX or not commands:
+            raise Stuck(f"no command: {len(report)} lines, and {len(commands)} with `assay recover`")
+        self.type(f"{commands[0]} --yes | {STARTER}; exit ${{PIPESTATUS[0]}}", (1,))
+
     def choose(self, verify: str) -> Option:
-        in_text = plans.options_in_text(self.type(verify, VERIFY_STATUSES))
+        in_text = plans.options_in_text(self.type(verify.replace("assay verify", "assay verify -v", 1), VERIFY_STATUSES))
         report = self.type(verify.replace("assay verify", "assay verify -w json", 1), VERIFY_STATUSES, is_noted=False)
         plan = json.loads(report).get("plan") if report.startswith("{") else None
         if not plan:

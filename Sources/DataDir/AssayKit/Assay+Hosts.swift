@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import Deployments
 package import Environment
 internal import Findings
 internal import Histories
@@ -36,6 +37,34 @@ extension Assay {
       throw .interrupted(path: path, reason: "the answer has no report")
     }
     return report.moved(to: position.host)
+  }
+
+  /// Does the same, and throws `NotEtcd` for a directory that is empty or set aside, as for a local one.
+  func reportOrGap(_ path: String, walDirectory: String?, replays: Bool) throws -> TargetReport? {
+    do {
+      return try remoteReport(path, walDirectory: walDirectory, replays: replays)
+    } catch {
+      if case .success(true) = Result(catching: { try hasNoMember(path) }) {
+        throw NotEtcd(message: "\(path): an empty directory")
+      }
+      if case .success(.directory) = Result(catching: {
+        try fileSystem.status(path + "/member/snap/db").kind
+      }) {
+        throw NotEtcd(message: "\(path): its files were set aside", isSetAside: true)
+      }
+      throw error
+    }
+  }
+
+  /// Asks the host of a data directory how its member is started.
+  func remoteStart(of path: String) throws -> MemberStart {
+    var packer = Packer()
+    packer.flags(false, true)
+    let bytes = try fileSystem.remote.result(ofWorkOn: path, packer.bytes, progress: progress)
+    guard let start = MemberStart(json: try JSONValue(parsing: bytes.rawSpan)) else {
+      throw FileError.interrupted(path: path, reason: "the answer names no deployment")
+    }
+    return start
   }
 
   /// Returns the reports of the digests that stand for members, by the paths of the digests.
@@ -102,9 +131,22 @@ extension Assay {
   }
 
   /// Returns how steps reach other hosts, and how those name the paths of this one.
-  func otherHosts(_ reports: [TargetReport]) throws(FileError) -> OtherHosts {
+  func otherHosts(_ reports: [TargetReport], _ paths: [String]) throws(FileError) -> OtherHosts {
     var hosts = OtherHosts(shell: fileSystem.remote.shell)
-    guard reports.contains(where: { $0.origin != nil }) else { return hosts }
+    guard
+      reports.contains(where: { $0.origin != nil })
+        || paths.contains(where: { RemotePath($0) != nil })
+    else { return hosts }
+    for report in reports where report.origin?.isConnected != false {
+      let root = report.parts?.layout.rootPath
+      // A path in an archive has no file of its own.
+      guard paths.contains(report.path) || !fileSystem.isUnpacked(report.path) else { continue }
+      hosts.sources[report.path] = OtherHosts.Source(
+        path: root.map { $0 + "/member" } ?? report.path.trimmingSlashes,
+        isMember: root != nil,
+        log: report.parts?.layout.outerLogPath
+      )
+    }
     for path in reports.filter({ $0.origin == nil }).compactMap(\.parts?.layout.database?.path) {
       hosts.ownPaths[path] = RemotePath(host: ThisProcess.hostName, path: try absolute(path)).text
     }
@@ -183,7 +225,13 @@ package struct HostService: RemoteService {
   {
     var (bytes, assay) = (PackedBytes(order), Assay(own, progress: progress))
     assay.frozenFiles = view
-    let (replays, log) = (try bytes.flags()[0], try bytes.text())
+    let flags = try bytes.flags()
+    if flags[1] {
+      var writer = JSONWriter()
+      writer.value(try assay.memberStart(of: path, searches: true).json)
+      return writer.bytes
+    }
+    let (replays, log) = (flags[0], try bytes.text())
     guard RemotePath(log) == nil else {
       throw AssayError(description: "the WAL is on a third host")
     }
@@ -192,6 +240,11 @@ package struct HostService: RemoteService {
     guard let report = result.reports.first else {
       throw AssayError(description: result.failures.joined(separator: "; "))
     }
-    return try assay.digest(of: report, walDirectory, in: view, isConnected: true)
+    return try assay.digest(
+      of: report,
+      report.parts?.layout.outerLogPath,
+      in: view,
+      isConnected: true
+    )
   }
 }

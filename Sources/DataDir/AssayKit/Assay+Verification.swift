@@ -5,6 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
+internal import Deployments
 internal import Environment
 internal import Findings
 internal import Histories
@@ -15,9 +16,8 @@ internal import Unpacking
 
 /// The order of a verification: each path alone, all of them together, and then the recovery.
 extension Assay {
-  func verification(_ member: DeployedPaths, replays: Bool, areOthersLost: Bool = false) throws
-    -> Verification
-  {
+  func verification(_ member: DeployedPaths, _ options: VerifyOptions) throws -> Verification {
+    let replays = options.replays
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     var result = Verification([])
     (result.remarks, result.failures) = (member.remarks, member.failures)
@@ -53,10 +53,10 @@ extension Assay {
     setting.goal.flags = member.flags
     setting.goal.member = member.record
     setting.goal.deploymentOptions = member.deployment?.options ?? []
-    setting.supervision = try supervision(of: member, result.reports.first)
-    setting.hosts = try otherHosts(result.reports)
+    try supervise(member, options, &result, &setting)
+    setting.hosts = try otherHosts(result.reports, member.paths)
     setting.hostOptions = hostOptions(for: member.paths)
-    setting.areOthersLost = areOthersLost
+    (setting.areOthersLost, setting.backup) = (options.areOthersLost, options.backup)
     setting.gaps = result.gaps
     setting.copies = member.copies
     setting.histories = result.histories
@@ -68,6 +68,34 @@ extension Assay {
     result.plan = recovery.plan
     member.forecastStart(in: &result)
     return result
+  }
+
+  /// Finds out how the members are started, and what earlier runs have left unfinished.
+  private func supervise(
+    _ member: DeployedPaths,
+    _ options: VerifyOptions,
+    _ result: inout Verification,
+    _ setting: inout Recovery.Setting
+  ) throws {
+    // A member that runs without a finding needs no step, and its check may run each minute.
+    let isWell =
+      member.paths.count == 1 && !options.areOthersLost
+      && result.reports.first.map { $0.isRunning && $0.findings.isEmpty } == true
+    setting.supervision = try MemberStarts(assay: self, member: member).supervision(
+      of: result,
+      searches: !isWell
+    )
+    setting.supervision.endpoints = options.endpoints
+    setting.supervision.certificateOptions = options.certificateOptions
+    result.work = try UnfinishedWork(result, setting.supervision, on: fileSystem)
+    result.gaps.replacing = result.work.replacing
+    for (directory, start) in setting.supervision.starts.sorted(by: { $0.key < $1.key }) {
+      guard let product = start.product, let words = start.keep else { continue }
+      result.remarks.append(
+        "\(shown(directory)): at its next start, \(product) sets this directory aside, because "
+          + "the member was removed; to keep it, first run `\(ShellCommand(words).text)`"
+      )
+    }
   }
 
   /// Notes a local data directory without a database, if a server still has the deleted one open.
@@ -121,13 +149,14 @@ extension Assay {
     for (position, path) in paths.enumerated() {
       beginRemoteCheck(path, walDirectory: log(of: position), replays: replays)
     }
-    var (replay, checkCount) = (FinishedReplay?.none, 0)
-    var found: [(given: String, report: TargetReport)] = []
+    var (replay, checkCount, found) = (
+      FinishedReplay?.none, 0, [(given: String, report: TargetReport)]()
+    )
     for (position, path) in paths.enumerated() {
       do {
-        let log = log(of: position)
+        let log = try log(of: position) ?? deployedLog(of: path)
         let report =
-          try remoteReport(path, walDirectory: log, replays: replays)
+          try reportOrGap(path, walDirectory: log, replays: replays)
           ?? view.report(path, walDirectory: log, progress: progress) {
             // Drop the earlier replay: it uses much memory, and a running member has changed since.
             replay = nil
@@ -157,22 +186,34 @@ extension Assay {
         }
         result.failures.append(error.messageWithHint)
       } catch let error as NotEtcd {
-        let isEmpty = try isEmptyDirectory(path)
-        if error.isSetAside { result.gaps.setAside.append(path) }
-        if error.isSetAside, try PendingExchange(in: path, on: fileSystem) != nil {
-          result.remarks.append("\(shown(path)): \(Problem.exchangeUnfinished.title)")
-        }
-        if isEmpty || error.isSetAside, paths.count > 1 { result.gaps.empty.append(path) }
-        try lookForDeletedDatabase(of: path, &result.gaps)
-        let note =
-          paths.count > 1
-          ? " (the report holds without it; the plan takes its files for lost)"
-          : member.adviceIfEmpty
-        result.failures.append(error.message + (isEmpty ? note : ""))
+        try noteGap(at: path, error, of: member, among: paths.count, in: &result)
       }
     }
     try add(found, and: digests, inOrderOf: member.paths, in: view, to: &result)
     return replay
+  }
+
+  /// Notes a path that is not of etcd; it may be the empty directory of a member.
+  private func noteGap(
+    at path: String,
+    _ error: NotEtcd,
+    of member: DeployedPaths,
+    among count: Int,
+    in result: inout Verification
+  ) throws {
+    let isEmpty = try hasNoMember(path)
+    if error.isSetAside { result.gaps.setAside.append(path) }
+    if error.isSetAside, RemotePath(path) == nil,
+      try PendingExchange(in: path, on: fileSystem) != nil
+    {
+      result.remarks.append("\(shown(path)): \(Problem.exchangeUnfinished.title)")
+    }
+    if isEmpty || error.isSetAside, count > 1 { result.gaps.empty.append(path) }
+    try lookForDeletedDatabase(of: path, &result.gaps)
+    let note =
+      count > 1
+      ? " (the report holds without it; the plan takes its files for lost)" : member.adviceIfEmpty
+    result.failures.append(error.message + (isEmpty ? note : ""))
   }
 
   /// Adds the reports on the paths and on the digests of other members; the other digests prove rows.

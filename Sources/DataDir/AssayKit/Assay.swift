@@ -92,17 +92,17 @@ public struct Assay: Sendable {
       // These options are about the first path, so that must stay where it is.
       let isOrderFree = deployment == nil && options.walDirectory == nil
       let member = try DeployedPaths(
-        isOrderFree ? withLeadingFoldersLast(choice.paths) : choice.paths,
+        (isOrderFree ? withLeadingFoldersLast(choice.paths) : choice.paths)
+          + [options.backup].compactMap { $0 },
         options.walDirectory,
         deployment: deployment,
         self,
         takesCopy: false
       )
       if let first = member.paths.first { try prepare(first, member.walDirectory) }
-      var result = try verification(
-        member,
-        replays: options.replays,
-        areOthersLost: options.areOthersLost
+      var result = try verification(member, options)
+      result.recoverCommand = ShellCommand(
+        ["assay", "recover"] + paths + options.words + hostOptions(for: paths)
       )
       try choice.complete(&result)
       return result.redacted(options.redacts ? .on : .off)
@@ -132,11 +132,14 @@ public struct Assay: Sendable {
 
   /// Whether a path of this host is a directory in which etcd finds no files, as on a new disk.
   func isEmptyDirectory(_ path: String) throws(FileError) -> Bool {
-    guard RemotePath(path) == nil, try fileSystem.status(path).kind == .directory else {
-      return false
-    }
+    RemotePath(path) == nil ? try hasNoMember(path) : false
+  }
+
+  /// The same on any host.
+  func hasNoMember(_ path: String) throws(FileError) -> Bool {
+    guard try fileSystem.status(path).kind == .directory else { return false }
     return try fileSystem.list(path).allSatisfy {
-      $0.name == "lost+found" || DataDirLayout.isSetAside($0.name)
+      DataDirLayout.isLeftover($0.name) || DataDirLayout.isSetAside($0.name)
     }
   }
 
@@ -180,26 +183,6 @@ public struct Assay: Sendable {
     )
     if report.verdict != .errors { replay = nil }
     return (report, replay)
-  }
-
-  func supervision(of member: DeployedPaths, _ own: TargetReport?) throws -> Supervision {
-    guard let deployment = member.deployment else { return Supervision() }
-    // The first report is of another member if this one's directory is empty.
-    let isOwn =
-      own?.kind == .dataDir
-      && own.map { member.paths[0].hasPrefix($0.path) || $0.path.hasPrefix(member.paths[0]) }
-        == true
-    let parts = own?.parts
-    let others = (parts?.members ?? []).filter {
-      (!isOwn || $0.id != parts?.owner?.id) && $0.name != deployment["name"]
-    }
-    let peerURLs = others.compactMap(\.peerURLs?.first)
-    return try Supervision(
-      deployment,
-      root: !member.isOwnFirst ? nil : isOwn ? parts?.layout.rootPath : member.paths[0],
-      otherPeerURLs: peerURLs.isEmpty ? deployment.otherPeerURLs : peerURLs,
-      on: fileSystem
-    )
   }
 
   /// Returns the step that makes plain files of a path; nil if it has plain files.

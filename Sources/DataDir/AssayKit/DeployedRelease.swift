@@ -39,8 +39,7 @@ extension DeployedPaths {
       "none helps; start the newest patch of \(writer) wrote these files. "
       + "`\(check.text)` says what etcd \(release) needs first"
     result.reports[0].add([finding])
-    // The steps for a lost quorum would end in the same start.
-    result.reports[0].wayOut = []
+
     // Beside damage, the finding may be folded into that.
     if report.verdict == .errors {
       result.remarks.append("\(finding.observed); even after a repair, see `\(check.text)` first")

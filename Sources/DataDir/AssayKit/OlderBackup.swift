@@ -30,27 +30,21 @@ struct OlderBackup {
       .flatMap { first(in: $0, where: fits) }
   }
 
-  /// Makes the restore of that backup the step for the errors of each damaged one.
+  /// Makes the restore of that backup the plan for a damaged one.
   func offer(in result: inout Verification) {
-    let hasMember = result.reports.contains { $0.kind == .dataDir }
-    for (position, report) in result.reports.enumerated() {
+    // A member may have later writes than any backup, and has its own plan.
+    for report in result.reports.reversed()
+    where !result.reports.contains(where: { $0.kind == .dataDir }) {
       guard let sound = substitute(for: report, among: result.reports),
         let revision = sound.facts.revision
       else { continue }
-      let seen = max(report.facts.revision ?? 0, revision)
       let step = RecoveryStep(
-        .restore(sound.path, to: "restored.etcd", above: seen),
+        .restore(sound.path, to: "restored.etcd", above: max(report.facts.revision ?? 0, revision)),
         .restoreBackup(revision: revision),
-        loses: [
-          DataLoss(.mayBeLost, .revisions([min(revision, .max - 1) + 1 ... .max]))
-        ]
+        loses: [DataLoss(.mayBeLost, .revisions([min(revision, .max - 1) + 1 ... .max]))]
       )
-      // Beside a member, which may have later writes, no restore is offered that was not before.
-      result.reports[position].revise { finding in
-        if finding.severity == .error, !hasMember || !finding.steps.isEmpty {
-          finding.steps = [step]
-        }
-      }
+      let title = "restore \(shown(sound.path)) in the place of \(shown(report.path))"
+      result.plan.options = [RecoveryOption(title, nil, raisesRevision: true, steps: [step])]
     }
     for folder in folders
     where !result.reports.contains(where: { ($0.path + "/").hasPrefix(folder.newest + "/") }) {

@@ -31,8 +31,6 @@ public struct Verification: Sendable {
     public let path: String?
     /// File, page, entry or key, as text.
     public let place: String
-    /// Commands that help, in the order to run them, quoted for a shell.
-    public let commands: [String]
   }
 
   /// The report on each path that could be read.
@@ -58,6 +56,11 @@ public struct Verification: Sendable {
   /// What to do about all paths.
   package var plan = RecoveryPlan(.keep, "")
 
+  /// What interrupted runs have left.
+  var work = UnfinishedWork()
+  /// `assay recover` with the same paths and options; nil if they were not named.
+  package var recoverCommand: ShellCommand?
+
   /// Gathers reports that are not compared.
   init(_ reports: [TargetReport]) { self.reports = reports }
 
@@ -73,8 +76,14 @@ public struct Verification: Sendable {
   /// Creates the result of a verification that could not begin.
   package init(failure: String) { (reports, failures) = ([], [failure]) }
 
-  /// Whether every path could be read, and no issue is an error.
+  /// Whether every path could be read, no issue is an error, and nothing is unfinished.
   public var isSound: Bool { failures.isEmpty && worstSeverity != .error }
+
+  /// What an interrupted recovery or replacement has left, a sentence each.
+  public var unfinished: [String] { work.sentences }
+
+  /// The commands that are recommended, in the order to run them, quoted for a shell.
+  public var commands: [String] { plan.isConflict ? [] : plan.steps.map(\.command.text) }
 
   /// The issues of each path, then those between members.
   public var issues: [Issue] {
@@ -88,7 +97,7 @@ public struct Verification: Sendable {
     let hit = reports.filter { $0.impact != nil }
       .ordered { $0.verdict == .errors && $1.verdict != .errors }
     guard let worst = hit.first, let impact = worst.impact else {
-      return comparison?.findings.first { $0.severity == .error }?.problem.title
+      return comparison?.findings.first { $0.severity == .error }?.problem.title ?? unfinished.first
     }
     guard reports.count > 1 else { return impact.text }
     let isLossy = plan.steps.contains { $0.losses.contains(where: \.isCertain) }
@@ -99,11 +108,7 @@ public struct Verification: Sendable {
   }
 
   /// The report as `assay verify` prints it.
-  public var briefText: String {
-    var form = ReportForm()
-    form.isBrief = true
-    return lines(form).map { $0 + "\n" }.joined()
-  }
+  public var briefText: String { briefLines(ReportForm()).map { $0 + "\n" }.joined() }
 
   /// The report as `assay verify -v` prints it.
   public var text: String { lines(ReportForm()).map { $0 + "\n" }.joined() }
@@ -119,8 +124,40 @@ public struct Verification: Sendable {
 extension Verification {
   /// The severity of the worst finding; nil without findings.
   package var worstSeverity: Severity? {
-    (reports.flatMap(\.findings) + (comparison?.findings ?? [])).map(\.severity).max()
+    guard unfinished.isEmpty else { return .error }
+    return (reports.flatMap(\.findings) + (comparison?.findings ?? [])).map(\.severity).max()
   }
+
+  /// The files with which `assay recover` has marked the data directories.
+  package var recoveryMarks: [String] { work.marks }
+
+  /// Whether a path could not be read that is no empty data directory, so that it may have more data.
+  package var hasUnreadPath: Bool { failures.count > Set(gaps.empty + gaps.setAside).count }
+
+  /// Returns the one command that carries out an option of the plan; nil if there is none.
+  func command(forOption position: Int) -> ShellCommand? {
+    let option = plan.options[position]
+    guard option.isRunnable, let recoverCommand else {
+      return option.steps.count == 1 ? option.steps[0].command : nil
+    }
+    return recoverCommand.adding(
+      position > 0 || plan.isConflict ? ["--option", "\(position + 1)"] : []
+    )
+    .adding(option.losses.isEmpty ? [] : ["--accept-loss"])
+  }
+
+  /// Returns the short text form, as lines without line ends.
+  package func briefLines(_ form: ReportForm) -> [String] {
+    guard !work.marks.isEmpty, let recoverCommand else { return planLines(form) }
+    // Halfway through a recovery, the files look worse than they are.
+    return [
+      form.paint(unfinished[0], .error), "", "  " + recoverCommand.text, "",
+      "that goes on where it has stopped",
+    ]
+  }
+
+  /// Returns the same with the plan, also during a recovery.
+  package func planLines(_ form: ReportForm) -> [String] { BriefReport(self, form).lines }
 
   /// Adds a failure for each digest that fits no path, unless an error says more.
   mutating func refuseUnfit(_ digests: [String]) {
@@ -145,31 +182,42 @@ extension Verification {
     each layout: (TargetReport, ReportForm) -> [String] = { $0.lines($1) }
   ) -> [String] {
     var form = form
-    form.laterSteps = plan.options.isEmpty ? [] : plan.steps
     let options = plan.lines(form) + (plan.options.isEmpty ? [] : [""])
+    let next =
+      plan.options.isEmpty
+      ? nil
+      : plan.isConflict
+        ? "choose the history to keep above"
+        : "next: "
+          + (command(forOption: 0) ?? plan.steps.first { !$0.purpose.stopsServer }?.command ?? [])
+          .text
     // A plan for one path stands before the last line of its report, which has the next command.
-    let owner = reports.firstIndex { report in
-      (reports.count == 1 || plan.summary.isEmpty) && !plan.steps.isEmpty
-        && report.findings.contains { $0.steps == plan.steps }
+    let isInside = reports.count == 1 && next != nil
+    if isInside {
+      (form.planLines, form.next) = (options + (plan.summary.isEmpty ? [] : [plan.summary]), next)
     }
-    var parts = reports.enumerated().map { place, report in
+    var parts = reports.map { report in
       var form = form
-      if place == owner {
-        form.planLines = options + (plan.summary.isEmpty ? [] : [plan.summary])
-        form.hasChoice = plan.options.count > 1
-        form.hasConflict = form.hasChoice && reports.contains(where: \.hasOtherHistory)
+      if next != nil, report.kind == .dataDir || !reports.contains(where: { $0.kind == .dataDir }) {
+        form.isPlanned = { $0.severity == .error || $0.isRepairable || !$0.steps.isEmpty }
       }
       return (reports.count > 1 ? [shown(report.path) + ":"] : []) + layout(report, form)
     }
+    if !unfinished.isEmpty { parts.insert(unfinished.map { form.paint($0, .error) }, at: 0) }
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
       // Otherwise the last line would be the verdict on the last path alone.
       if comparison == nil, reports.last?.impact == nil { parts.append(parts[0]) }
     }
-    let all = (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(
-      separator: [""])
+    let compared = comparison.map {
+      $0.lines(form) + (plan.summary.isEmpty ? [$0.lastLine(form)] : [])
+    }
+    let all = Array(
+      (parts + [histories?.lines, compared].compactMap { $0 }).joined(separator: [""])
+    )
     let summary = plan.summary.isEmpty ? [] : [form.paint(plan.summary, worstSeverity)]
-    return owner != nil ? Array(all) : Array((all + options + summary).drop(while: \.isEmpty))
+    let advice = plan.isConflict ? [] : [next].compactMap { $0 }
+    return isInside ? all : Array((all + options + advice + summary).drop(while: \.isEmpty))
   }
 
   /// Writes the JSON form.
@@ -177,7 +225,7 @@ extension Verification {
   /// > Source: verify.md, "JSON form".
   package func write(to writer: inout JSONWriter) {
     writer.beginObject()
-    writer.field("schema", ReportForm.schemaVersion)
+    writer.field("schema", 2)
     writer.field("tool", "assay")
     writer.field("version", Version.current)
     writer.field("summary", headline)
@@ -192,6 +240,7 @@ extension Verification {
     }
     writer.key("plan")
     plan.write(to: &writer)
+    if !unfinished.isEmpty { writer.strings("unfinished", unfinished) }
     if !failures.isEmpty { writer.strings("failures", failures) }
     if let exceeded = exceededLimits {
       writer.objects("exceeded", exceeded) { $1.writeFields(to: &$0) }
@@ -211,6 +260,6 @@ extension Verification.Issue {
       }
     self.path = path
     place = finding.place.text
-    commands = finding.steps.map(\.command.text)
+
   }
 }

@@ -17,6 +17,23 @@ public struct VerifyOptions: Sendable {
   /// Limits on backup age, key count, alarms and quota use.
   public var limits = Limits()
 
+  /// The backup to which all named members are to go back; nil to plan what loses least.
+  package var backup: String?
+  /// Client URLs for steps, if no file shows any.
+  package var endpoints: String?
+  /// The `--cacert`, `--cert` and `--key` options for steps, in the place of those of a deployment.
+  package var certificateOptions: [String] = []
+
   /// Creates the defaults.
   public init() {}
+
+  /// The options that `assay recover` needs to make the same plan.
+  var words: [String] {
+    let values = [
+      ("--wal-dir", walDirectory), ("--deployment", deployment), ("--unit", unit),
+      ("--from", backup),
+    ]
+    return values.flatMap { name, value in value.map { [name, $0] } ?? [] }
+      + (areOthersLost ? ["--alone"] : []) + (takesNewest ? ["--newest"] : [])
+  }
 }

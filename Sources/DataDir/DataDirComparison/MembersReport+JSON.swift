@@ -24,24 +24,13 @@ extension MembersReport {
       writer.key("firstDivergence")
       writer.null()
     }
-    writer.field("bestMember", bestMember)
+
     writer.objects("members", members) { writer, member in member.write(to: &writer) }
     if isUndecided {
       writer.objects("histories", histories) { writer, history in history.write(to: &writer) }
     }
-    writer.values("findings", findings) { $1.write(to: &$0, path: "") }
+    writer.values("findings", findings) { $1.write(to: &$0) }
     writer.strings("unproven", unproven)
-    if let plan {
-      writer.key("recovery")
-      writer.beginObject()
-      writer.field("summary", plan.summary)
-      writer.objects("fates", Array(zip(members, fates))) { writer, pair in
-        writer.field("path", pair.0.path)
-        writer.field("fate", pair.1.rawValue)
-      }
-      writer.values("steps", plan.steps) { $1.write(to: &$0) }
-      writer.endObject()
-    }
     writer.endObject()
   }
 }

@@ -5,7 +5,7 @@ internal import SchemaFormat
 
 /// The text form of a comparison, which follows the reports of the directories.
 extension MembersReport {
-  /// The lines of the report, which the plan follows; without one, the last line is the verdict.
+  /// The lines of the report, which the plan or the verdict follows.
   ///
   /// - Returns: Lines without line ends.
   package func lines(_ form: ReportForm) -> [String] {
@@ -40,14 +40,18 @@ extension MembersReport {
     if !findings.isEmpty { lines.append("") }
     for finding in findings { lines += finding.lines(form) }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
+    return lines
+  }
+
+  /// Returns the verdict, for a comparison that no plan follows.
+  package func lastLine(_ form: ReportForm) -> String {
     let worst = findings.map(\.severity).max()
-    guard plan == nil else { return lines }
     let isLevel = Set(members.compactMap(\.revision)).count <= 1
     let agreement =
       isLevel
       ? "no difference"
       : "no conflict, but they end at different revisions; `assay diff` lists the changes"
-    return lines + [form.paint(findings.isEmpty ? agreement : "they differ", worst)]
+    return form.paint(findings.isEmpty ? agreement : "they differ", worst)
   }
 
   private func label(_ text: String) -> String { ReportForm.padded(text, 9) }

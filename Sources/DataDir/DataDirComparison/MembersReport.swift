@@ -133,10 +133,6 @@ package struct MembersReport: Sendable {
   package internal(set) var forkedBackup: Int?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.
   package var staleQuorum: [Int] = []
-  /// The plan that a recovery has made of all this; nil if the directories belong to no cluster.
-  package var plan: RecoveryPlan?
-  /// What that plan makes of each directory.
-  package var fates: [RecoveryPlan.Fate] = []
 
   /// Creates an empty report.
   package init() {}
@@ -146,13 +142,6 @@ package struct MembersReport: Sendable {
 
   /// Whether the directories hold different histories, so that the operator must choose.
   package var isUndecided: Bool { !histories.isEmpty }
-
-  /// The directory from which a recovery loses least; nil if none is usable or the operator must
-  /// choose a history.
-  package var bestMember: String? {
-    guard !isUndecided, let best = sources.first, best.isUsable else { return nil }
-    return members[best.position].path
-  }
 
   /// Adds something that could not be proven, unless the report has it already.
   mutating func addUnproven(_ text: String) {

@@ -78,7 +78,8 @@ package struct DataDirLayout: Equatable, Sendable {
       self.init(file, try file.kind(acceptsOtherPrograms: acceptsOtherPrograms))
     } else if let found = Self.directory(base, try fileSystem.list(path), on: fileSystem) {
       self = found
-    } else if walDirectory != nil, try fileSystem.list(path).allSatisfy({ $0.name == "lost+found" })
+    } else if walDirectory != nil,
+      try fileSystem.list(path).allSatisfy({ Self.isLeftover($0.name) })
     {
       throw NotEtcd(
         message: "\(base): it is empty; mount its disk. If that is lost, create the directory "
@@ -241,6 +242,22 @@ package struct DataDirLayout: Equatable, Sendable {
   /// Whether a path is named like a `member` that was set aside, such as `member.before-repair`.
   package static func isSetAside(_ path: String) -> Bool {
     path.split(separator: "/").last?.hasPrefix("member.") == true
+  }
+
+  /// How the name of the file begins that marks a data directory while `assay recover` works on it.
+  package static let recoveryMarkPrefix = "assay-recover-"
+  /// The name of the notes of `assay member replace` in a data directory.
+  package static let replacementNotesName = "assay-replace.json"
+
+  /// Whether a data directory that has only such a name is empty for etcd.
+  ///
+  /// These are left by a file system, by k3s and RKE2, by OpenShift, by Bitnami's image, and by assay.
+  package static func isLeftover(_ name: String) -> Bool {
+    [
+      "lost+found", "config", "name", "tombstone", "revision.json", "member_id",
+      replacementNotesName,
+    ].contains(name)
+      || name.hasPrefix(recoveryMarkPrefix)
   }
 
   private static func hasDirectory(_ name: String, _ entries: [DirectoryEntry]) -> Bool {

@@ -9,8 +9,10 @@ package typealias FlagChange = (name: String, value: String)
 extension Deployment {
   /// Flags that etcd refuses beside `--initial-cluster`.
   static let discoveryFlags = [
-    "discovery", "discovery-srv", "discovery-endpoints", "discovery-token",
+    "discovery", "discovery-srv", "discovery-endpoints", "discovery-token", discoveryGroup,
   ]
+  /// The name under which a configuration file has the last two.
+  static let discoveryGroup = "discovery-config"
 
   /// The flags that are set, and with which the member cannot join a cluster and stay in it.
   package var flagsAgainstJoining: [String] {
@@ -89,7 +91,7 @@ extension Deployment {
         let found = Result {
           try StartSearch(host: host, files: changed).resolution(of: path, unit: unit)
         }
-        guard case .success(let tried) = found, tried.supervisor == supervisor,
+        guard case .success(let tried) = found, tried.supervisor == resolution.supervisor,
           case let new = tried.read, new.doubts.isEmpty,
           new.flags.filter({ !$0.value.isEmpty }) == wanted,
           new.shadowedFlags.isSubset(of: old.shadowedFlags.subtracting([change.name])),
@@ -126,6 +128,8 @@ extension Deployment {
         of: service,
         in: try files.document(source.path)
       )
+    case .configuration where name == Self.discoveryGroup && value.isEmpty:
+      document = try files.document(source.path).setting(name, to: nil)
     case .configuration:
       guard !name.hasSuffix("-file"), !name.hasSuffix("cert-auth"), !name.hasSuffix("auto-tls")
       else {

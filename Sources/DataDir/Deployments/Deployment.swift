@@ -52,7 +52,8 @@ package struct Deployment: Equatable, Sendable {
     unresolved = all.keys.filter { all[$0]?.isUnknown == true }.sorted()
     product = flags["data-dir"].flatMap { RancherProduct(owning: $0, on: files) }
     release = StartingRelease.of(resolution, on: self.host, settings)
-    guard !all.isEmpty || doubt != nil || supervisor != nil || lackOfSupervisor != nil else {
+    guard !all.isEmpty || doubt != nil || resolution.supervisor != nil || lackOfSupervisor != nil
+    else {
       throw DeploymentError(path, "it has no flag of etcd")
     }
   }
@@ -60,8 +61,8 @@ package struct Deployment: Equatable, Sendable {
   /// Returns the value of a flag; nil if it is not set, or empty.
   package subscript(name: String) -> String? { flags[name].flatMap { $0.isEmpty ? nil : $0 } }
 
-  /// What stops and starts the member; nil if that is not known.
-  package var supervisor: Supervisor? { resolution.supervisor }
+  /// What stops and starts the member; nil if that is not known, or left to the operator of a product.
+  package var supervisor: Supervisor? { product == nil ? resolution.supervisor : nil }
 
   /// Why no supervisor is known, if naming a unit does not help.
   package var lackOfSupervisor: String? { resolution.remark }
@@ -98,9 +99,19 @@ package struct Deployment: Equatable, Sendable {
   }
 
   /// The commands that stop the member, and keep it from starting again.
-  package var stopCommands: [ShellCommand] {
-    supervisor.map { $0.stop + (product?.stopOfPods(in: dataDirectory ?? "") ?? []) } ?? []
+  package var stopCommands: [ShellCommand] { supervisor?.stop ?? [] }
+
+  /// The command that starts it, with the units that its stop ends; nil without a supervisor.
+  package var startCommand: ShellCommand? { supervisor?.start.adding(resolution.dependents) }
+
+  /// The command without which systemd may refuse that start; nil if it needs none.
+  package var resetCommand: ShellCommand? {
+    guard case .systemd(let unit) = supervisor, resolution.isFailing else { return nil }
+    return ["systemctl", "reset-failed", unit]
   }
+
+  /// The `--deployment` and `--unit` options that name it.
+  package var options: [String] { ["--deployment", path] + (unit.map { ["--unit", $0] } ?? []) }
 
   /// Returns what goes with the steps for a data directory; nil if they have run under the supervisor.
   package func untriedSteps(in directory: String) -> UntriedSteps? {
@@ -132,14 +143,20 @@ package struct Deployment: Equatable, Sendable {
   /// Returns the client URL of another member, which is taken to have the same distance between its
   /// ports as this one.
   package func clientURL(besides peerURL: String) -> String? {
+    Self.clientURL(besides: peerURL, like: (clientURLs?.first, peerURLs?.first))
+  }
+
+  static func clientURL(besides peerURL: String, like own: (client: String?, peer: String?))
+    -> String?
+  {
     func parts(_ url: String?) -> (scheme: Substring, host: Substring, port: Int)? {
       guard let url, let first = url.firstIndex(of: ":"), let last = url.lastIndex(of: ":"),
         first < last, let port = UInt16(url[last...].dropFirst())
       else { return nil }
       return (url[..<first], url[first..<last], Int(port))
     }
-    guard let other = parts(peerURL), let client = parts(clientURLs?.first),
-      let peer = parts(peerURLs?.first)
+    guard let other = parts(peerURL), let client = parts(own.client),
+      let peer = parts(own.peer)
     else { return nil }
     return "\(client.scheme)\(other.host):\(other.port + client.port - peer.port)"
   }

@@ -65,12 +65,6 @@ package enum RancherProduct: String, CaseIterable, Sendable {
     Self.root(of: directory).flatMap { $0 == usualRoot ? nil : $0 }
   }
 
-  /// Returns the commands that stop etcd after the service; the pods of RKE2 outlive it.
-  func stopOfPods(in directory: String) -> [ShellCommand] {
-    let variable = unusualRoot(of: directory).map { ["env", "RKE2_DATA_DIR=" + $0] } ?? []
-    return self == .rke2 ? [ShellCommand(variable + ["rke2-killall.sh"])] : []
-  }
-
   /// The command that makes the member in the usual place the only one of its cluster.
   ///
   /// The reset is refused while `server` is set; an empty flag counts more than the configuration.
@@ -90,8 +84,4 @@ package enum RancherProduct: String, CaseIterable, Sendable {
     return SettingFiles(disk: disk).realPath(path) == nil ? nil : ["rm", "-f", path]
   }
 
-  /// Returns what goes with its steps, none of which has run under the product.
-  package func untriedSteps(in directory: String) -> UntriedSteps {
-    UntriedSteps(supervisor: title, directory: directory)
-  }
 }

@@ -163,6 +163,13 @@ struct ServerStart: Equatable, Sendable {
   mutating func configure(by path: String, _ files: SettingFiles) throws {
     let settings = ConfigurationSetting.all(in: try files.document(path))
     configured = Dictionary(settings.map { ($0.flag, $0.text) }) { $1 }
+    // From 3.6 on, this group has the settings of the discovery service.
+    let group = settings.last { $0.flag == Deployment.discoveryGroup }?.value.objectValue ?? []
+    if group.contains(where: {
+      $0.value.stringValue?.isEmpty == false || $0.value.arrayValue?.isEmpty == false
+    }) {
+      configured?[Deployment.discoveryGroup] = "true"
+    }
     sources.append(Source(path: path, form: .configuration))
   }
 

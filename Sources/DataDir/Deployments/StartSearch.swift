@@ -51,10 +51,8 @@ struct StartSearch {
     }
     if let product = start.flags["data-dir"].flatMap({ RancherProduct(owning: $0, on: files.disk) })
     {
-      let names =
-        unit.map { [$0] } ?? RancherSettings.units(of: product, host: host, files).map(\.name)
       start.doubts.append("\(product.title) writes the flags itself")
-      return Resolution(start, names.count == 1 ? .systemd(unit: names[0]) : nil)
+      return Resolution(start, nil)
     }
     return try unitThatReads(path, named: unit) ?? resolution(start, under: unit)
   }
@@ -140,6 +138,28 @@ extension Deployment {
   ///
   /// - Throws: ``DeploymentError`` or `FileError` if a file in such a place is not understood.
   package static func all(of host: Host, on disk: any WritableFileSystem) throws -> [Deployment] {
+    try inUsualPlaces(of: host, on: disk).filter { deployment in
+      try deployment.dataDirectory.map { try disk.exists($0 + "/member") } ?? true
+    }
+  }
+
+  /// Returns the only deployment in these places that runs a data directory.
+  ///
+  /// - Returns: nil if there is none, or if a file there is not understood.
+  package static func running(_ directory: String, on host: Host, _ disk: any WritableFileSystem)
+    -> Deployment?
+  {
+    let files = SettingFiles(disk: disk)
+    guard let real = files.realPath(directory),
+      case .success(let all) = Result(catching: { try inUsualPlaces(of: host, on: disk) })
+    else { return nil }
+    let found = all.filter { $0.dataDirectory.flatMap(files.realPath) == real }
+    return found.count == 1 ? found[0] : nil
+  }
+
+  private static func inUsualPlaces(of host: Host, on disk: any WritableFileSystem) throws
+    -> [Deployment]
+  {
     let files = SettingFiles(disk: disk)
     let manifests = ["etcd.yaml", "etcd-pod.yaml"].compactMap { name in
       ["manifests/" + name, name + ".stopped", name].map { $0.below("/etc/kubernetes") }
@@ -166,8 +186,6 @@ extension Deployment {
           on: disk
         )
       }
-    return try (found + units).filter { deployment in
-      try deployment.dataDirectory.map { try disk.exists($0 + "/member") } ?? true
-    }
+    return found + units
   }
 }

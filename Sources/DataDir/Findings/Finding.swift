@@ -52,7 +52,7 @@ package struct Finding: Sendable {
   package var count = 1
   /// Whether a replay of the whole log is known to make what is missing here.
   package var isInLog = false
-  /// Commands that help in this directory, in the order to run them; a recovery sets them.
+  /// Commands of its own that need no repair, in the order to run them; only the plan prints them.
   package var steps: [RecoveryStep] = []
   /// Why a recovery has no command for it, and what to do instead; nil if none has said so.
   package var refusal: String?

@@ -15,10 +15,6 @@ package struct FindingGroup: Sendable {
   package var first: Finding { causes[0] }
   /// Number of causes, including those that were only counted.
   package var count: Int { causes.reduce(0) { $0 + $1.count } }
-  /// Commands that help, without duplicates.
-  package var steps: [RecoveryStep] {
-    causes.flatMap(\.steps).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-  }
 }
 
 extension [Finding] {

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import Findings
 internal import RepairProof
 internal import SchemaFormat
 
@@ -9,6 +10,8 @@ struct UnservedRows {
   private let databases: [DatabaseFacts]
   /// The databases of the result's history, each with the newest row of each key.
   private let trees: [(database: DatabaseFacts, newest: NewestRows)]
+  /// Whether the result begins with a further database that nothing ties to the member.
+  private let hasForeignBase: Bool
   /// The keys whose last write in a WAL of this history deletes them.
   private var deletedKeys: Set<UInt64> = []
   private var revokedLeases: Set<Int64> = []
@@ -17,6 +20,10 @@ struct UnservedRows {
     let trusted = sources.filter(result.isTrusted)
     (self.result, databases) = (result, sources.compactMap(\.database))
     trees = trusted.compactMap(\.database).map { ($0, Self.newestRows(of: $0)) }
+    let doubted = result.proof.objections(to: .link).map(\.subject)
+    hasForeignBase = sources.filter { !$0.isOwn }.flatMap {
+      [$0.path, $0.database?.path ?? $0.path]
+    }.contains { doubted.contains(.unprovenSource($0)) }
     for write in trusted.compactMap(\.log).ordered(by: { $0.lastIndex < $1.lastIndex }).lazy
       .flatMap(\.writes)
     {
@@ -52,7 +59,7 @@ struct UnservedRows {
         isRival && (row.isReached || isServed || !source.isOwn)
         && (row.sum.main > shared
           || row.sum.main > result.compaction && !result.proof.rows.has(row))
-      return isForeign || !isOtherCopy(row) && !isReplaced(row)
+      return isForeign || !isOtherCopy(row) && !isReplaced(row, of: database)
     }
     // A compaction leaves no row of a deleted key.
     let lacksAll = isRival && isServed && database.isReadable
@@ -83,7 +90,7 @@ struct UnservedRows {
   }
 
   /// Whether this history shows a later change of the key of a row.
-  private func isReplaced(_ row: HashedRow) -> Bool {
+  private func isReplaced(_ row: HashedRow, of holder: DatabaseFacts) -> Bool {
     let key = row.content.key
     if ([result.newest] + trees.map(\.newest)).contains(where: {
       $0[key]?.revision ?? row.revision > row.revision
@@ -94,8 +101,11 @@ struct UnservedRows {
     if deletedKeys.contains(key) || row.lease != 0 && revokedLeases.contains(row.lease) {
       return true
     }
+    // A compaction in another history has removed nothing of this one.
     return (result.isExact || !row.isReached) && row.sum.main <= result.compaction
-      || trees.contains { $0.database.hasCompacted(row) }
+      || trees.contains { database, _ in
+        database.hasCompacted(row) && (!hasForeignBase || database.path == holder.path)
+      }
   }
 }
 

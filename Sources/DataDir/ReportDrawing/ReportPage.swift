@@ -102,13 +102,6 @@ package struct ReportPage {
     comparison?.findings.map { FindingGroup(causes: [$0]) } ?? []
   }
 
-  /// The steps at the top of the page, which no finding repeats.
-  private var firstSteps: [RecoveryStep] {
-    let groups = reports.flatMap(\.groups).ordered { $0.first.severity > $1.first.severity }
-    if let plan, !plan.options.isEmpty { return plan.steps }
-    return groups.first { !$0.steps.isEmpty }?.steps ?? []
-  }
-
   private func verdict(of paths: String) -> Markup {
     let groups = (reports.flatMap(\.groups) + comparisonGroups)
       .ordered { $0.first.severity > $1.first.severity }
@@ -132,25 +125,13 @@ package struct ReportPage {
     html.add("<h3>Next step</h3>")
     if let plan, !plan.summary.isEmpty || !plan.options.isEmpty {
       html.add(plan.markup)
-      if plan.options.isEmpty { html.add(Self.markup(firstSteps)) }
-    } else if !firstSteps.isEmpty {
-      html.add(Self.markup(firstSteps))
+
     } else if let worst, worst.severity > .notice {
       html.add("<p>Repair: \(worst.repairText).</p><pre>assay explain \(worst.problem.id)</pre>")
     } else {
       html.add(failures.isEmpty ? "<p>Nothing needs to be done.</p>" : "<p>Check these paths.</p>")
     }
     html.add("</header>\n")
-    return html
-  }
-
-  private static func markup(_ steps: [RecoveryStep]) -> Markup {
-    var html: Markup = ""
-    for (place, step) in steps.enumerated() {
-      html.add("<p class='note'>\(steps.label(of: place))\(step.purposeText)")
-      if let loss = step.lossText { html.add("; <strong>loses \(loss)</strong>") }
-      html.add("</p><pre>\(step.command.text)</pre>\n")
-    }
     return html
   }
 
@@ -186,7 +167,7 @@ package struct ReportPage {
     for history in comparison?.histories ?? [] {
       html.add(term: "history", "\(history.text) \(history.keyLines.joined(separator: " "))")
     }
-    html.add(term: "best source", comparison?.bestMember)
+
     for text in comparison?.unproven ?? [] { html.add(term: "unproven", text) }
     html.add("</dl>\(LogChart(reports, comparison).markup)")
     for group in comparisonGroups { html.add(markup(group)) }
@@ -240,7 +221,7 @@ package struct ReportPage {
   private func markup(_ group: FindingGroup) -> Markup {
     var html: Markup = "<article class='\(group.first.severity.rawValue)'>"
     html.add(Self.markup(group.first))
-    if group.steps != firstSteps { html.add(Self.markup(group.steps)) }
+
     let lists = [
       ("More of this kind", group.causes.dropFirst()), ("Consequences", group.consequences[...]),
     ]

@@ -25,6 +25,9 @@ package struct RemoteShell: Equatable, Sendable {
     return quote == nil ? words + [word].compactMap { $0 } : nil
   }
 
+  /// Whether a command that it runs on a host can read the standard input of this one.
+  package var passesInput: Bool { transportName == "ssh" }
+
   private var transportName: Substring { transport.first?.split(separator: "/").last ?? "ssh" }
 
   /// The words before those of a command on a host.

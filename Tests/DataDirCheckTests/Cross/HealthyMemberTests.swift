@@ -122,7 +122,7 @@ struct HealthyMemberTests {
     let finding = try #require(
       try report(image).findings.first { $0.problem == .votersNeverStarted }
     )
-    #expect(finding.steps.dropFirst().map(\.purpose) == [.dropAbsentVoters])
+    #expect(finding.steps.map(\.purpose) == [.dropAbsentVoters])
   }
 
   // MARK: Restores

@@ -39,10 +39,12 @@ private struct Disk: FileSystem {
       + links.map { DirectoryEntry(name: $0, status: FileStatus(kind: .other, byteCount: 0)) }
   }
 
-  func findings() throws -> [Finding] {
+  func findings() throws -> [Finding] { try recovery().reports[0].findings }
+
+  func recovery() throws -> Recovery {
     let report = try Verifier(self, runner: SerialRunner()).verify("d")
     let setting = Recovery.Setting(RepairPlanner(self, runner: SerialRunner()))
-    return try Recovery(of: [report], setting).reports[0].findings
+    return try Recovery(of: [report], setting)
   }
 }
 
@@ -79,7 +81,7 @@ struct FullDiskTests {
     var disk = Disk()
     disk.files.set("d/member/snap/db", [UInt8](repeating: 0, count: 32_768))
     disk.room = room
-    let repair = try #require(try disk.findings().flatMap(\.steps).first { $0.isRepair })
+    let repair = try #require(try disk.recovery().plan.steps.first { $0.isRepair })
     #expect(repair.purposeText.contains("--output NEW") == (room == 0))
   }
 

@@ -57,6 +57,6 @@ struct TextModeTests {
     let cause = try #require(report.groups.first)
     #expect(cause.first.problem.id == "D4", "\(report.lines)")
     #expect(cause.first.observed.contains("the sha256 trailer matches"))
-    #expect(cause.steps.first?.command.text.hasPrefix("LC_ALL=C sed") == true)
+    #expect(cause.first.steps.first?.command.text.hasPrefix("LC_ALL=C sed") == true)
   }
 }

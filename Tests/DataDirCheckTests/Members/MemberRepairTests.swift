@@ -1,3 +1,4 @@
+import AssayKit
 import ByteCoding
 import DamageRecipes
 import DataDirAdvice
@@ -44,7 +45,7 @@ struct MemberRepairTests {
 
   /// Does what the commands of a plan do to the files; they must be `assay repair`.
   private func carryOut(_ plan: RecoveryPlan, on files: inout [String: [UInt8]]) throws {
-    for step in plan.steps where !step.purpose.stopsServer {
+    for step in plan.changes where !step.purpose.stopsServer {
       let words = step.command.text.split(separator: " ").map(String.init)
       try #require(words.starts(with: ["assay", "repair"]) && words.last == "--in-place")
       let disk = InMemoryFileSystem(files)
@@ -80,15 +81,15 @@ struct MemberRepairTests {
   /// Checks that a plan loses nothing, and that every member can start once it was carried out.
   private func checkNothingIsLost(_ files: [String: [UInt8]]) throws {
     let paths = ["m1", "m2", "m3"]
-    let report = try compared(files, paths)
-    let plan = try #require(report.plan)
-    #expect(report.sources.first?.lostEntryCount == 0)
+    let recovery = try recovered(files, paths)
+    let plan = recovery.plan
+    #expect(recovery.comparison?.sources.first?.lostEntryCount == 0)
     #expect(plan.summary.hasSuffix(": nothing is lost."), "\(plan.summary)")
     #expect(plan.steps.allSatisfy { $0.lossText == nil })
     var repaired = files
     try carryOut(plan, on: &repaired)
-    let after = try compared(repaired, paths)
-    #expect(after.plan?.summary == "Start m1, m2 and m3: no committed entry is missing.")
+    let after = try recovered(repaired, paths)
+    #expect(after.plan.summary == "Start m1, m2 and m3: no committed entry is missing.")
   }
 
   /// A database that is only missing is no damage: its server makes it again.
@@ -121,8 +122,7 @@ struct MemberRepairTests {
     var directories = MembersRecipe.healthy
     for place in 0...1 { directories[place].image.purge(before: 9) }
     directories[2].image.rollBack(to: last)
-    let report = try compared(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"])
-    let plan = try #require(report.plan)
+    let plan = try recovered(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"]).plan
     #expect(plan.summary.contains("go on alone") && plan.options[0].grade == .unproven)
     #expect(plan.options[0].losses.unservedKeys == [])
     #expect(Set(plan.options[0].steps.filter(\.purpose.setsAside).map(\.directory)).count == 2)

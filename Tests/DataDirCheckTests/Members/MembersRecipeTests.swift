@@ -24,6 +24,11 @@ func compared(_ files: [String: [UInt8]], _ paths: [String]) throws -> MembersRe
 }
 
 extension MembersReport {
+  /// The path that is ranked first; nil if that cannot be used.
+  var bestPath: String? {
+    sources.first.flatMap { $0.isUsable && !isUndecided ? members[$0.position].path : nil }
+  }
+
   /// Findings as lines, for failure messages.
   var lines: [String] { findings.map(\.line) }
 }
@@ -53,8 +58,11 @@ struct MembersRecipeTests {
     #expect(report.logMatching == "the same up to entry 12")
     #expect(report.commonRevision == 8)
     #expect(report.firstDivergence == nil)
-    #expect(report.bestMember == "m1")
-    #expect(report.plan?.steps == [])
+    #expect(report.bestPath == "m1")
+    #expect(
+      try recovered(MembersRecipe.files(of: MembersRecipe.healthy), ["m1", "m2", "m3"]).plan.changes
+        == []
+    )
   }
 
   /// A Lease object of Kubernetes, with the time of its last renewal.
@@ -95,6 +103,6 @@ struct MembersRecipeTests {
     directories[2].image.rollBackDatabase(to: databaseEnd)
     let report = try compared(directories)
     #expect(report.lines == [])
-    #expect(report.bestMember == "m1")
+    #expect(report.bestPath == "m1")
   }
 }

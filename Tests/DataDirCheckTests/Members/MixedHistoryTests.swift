@@ -18,13 +18,12 @@ struct MixedHistoryTests {
     for order in Self.orders {
       let recovery = try recovered(MembersRecipe.files(of: directories), order)
       let report = try #require(recovery.comparison)
-      #expect(report.isUndecided && report.bestMember == nil, "\(order)")
+      #expect(report.isUndecided && recovery.plan.isConflict, "\(order)")
       #expect(Set(report.histories.map { $0.paths.sorted() }) == [["m1", "m2"], ["m3"]])
       #expect(report.histories.first { $0.paths == ["m3"] }?.ownKeys == keys.map { Array($0.utf8) })
-      #expect(report.plan?.steps == [])
-      #expect(report.plan?.summary.contains("`assay repair m3 ") == true)
-      let steps = recovery.reports.flatMap(\.findings).flatMap(\.steps)
-      #expect(!steps.contains { $0.purpose.setsAside })
+      #expect(recovery.plan.steps == [])
+      #expect(recovery.plan.summary.contains("`assay repair m3 "))
+
       let lines = report.lines(ReportForm())
       #expect(keys.allSatisfy { key in lines.contains { $0.hasSuffix("  " + key) } })
     }
@@ -67,7 +66,8 @@ struct MixedHistoryTests {
   @Test func `a member of another cluster is not replaced while it has keys of its own`() throws {
     var directories = MembersRecipe.healthy
     directories[2].image.metadata = MemberMetadata(nodeID: 0x3c, clusterID: 0xc2)
-    #expect(try compared(directories).fates == [.kept, .kept, .replaced])
+    let plan = try recovered(MembersRecipe.files(of: directories), Self.orders[0]).plan
+    #expect(Self.orders[0].map(plan.fate) == [.kept, .kept, .replaced])
     directories[2].image.replacePut(at: 12, value: "another")
     try checkUndecided(directories, keys: ["key-8"])
   }
@@ -78,22 +78,22 @@ struct MixedHistoryTests {
       for revision: Int64 in 9...40 { directories[place].image.addRow(revision) }
     }
     let files = MembersRecipe.files(of: directories).filter { !$0.key.hasPrefix("m1/member/snap") }
-    let report = try compared(files, ["m1", "m2", "m3"])
-    #expect(report.bestMember != "m1")
-    let asides = report.plan?.steps.filter { $0.command.allWords.contains("set-aside") }
-    #expect(asides?.isEmpty == false && asides?.allSatisfy { $0.lossText != nil } == true)
+    let recovery = try recovered(files, ["m1", "m2", "m3"])
+    #expect(recovery.comparison?.bestPath != "m1")
+    let asides = recovery.plan.steps.filter { $0.command.allWords.contains("set-aside") }
+    #expect(!asides.isEmpty && asides.allSatisfy { $0.lossText != nil })
   }
 
   @Test func `a member with rows that no entry has made is not set aside without a loss`() throws {
     var directories = MembersRecipe.healthy
     for revision: Int64 in 9...40 { directories[2].image.addRow(revision) }
     let files = MembersRecipe.files(of: directories)
-    let plan = try recovered(files, Self.orders[0], plans: false).comparison?.plan
-    let aside = try #require(plan?.steps.first { $0.purpose.setsAside })
+    let plan = try recovered(files, Self.orders[0], plans: false).plan
+    let aside = try #require(plan.steps.first { $0.purpose.setsAside })
     #expect(aside.directory == "m3")
     #expect(Set(aside.losses.flatMap(\.keys)) == Set((9...40).map { Array("again-\($0)".utf8) }))
     for replays in [false, true] {
-      let steps = try advised(files, "m3", replays: replays).findings.flatMap(\.steps)
+      let steps = try advice(files, "m3", replays: replays)
       #expect(steps.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil })
     }
   }

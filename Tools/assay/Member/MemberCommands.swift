@@ -100,7 +100,7 @@ private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   guard let path, urls == nil else { throw UsageError("name either DIR or --endpoints") }
   // No server has the files of a directory that is empty.
   if !arguments.has(running), try userFiles.exists(path), try !userFiles.exists(path + "/member"),
-    try userFiles.list(path).allSatisfy({ $0.name == "lost+found" })
+    try userFiles.list(path).allSatisfy({ DataDirLayout.isLeftover($0.name) })
   {
     output.line("\(shown(path)) is empty, so no server has it open")
     return .clean

@@ -35,7 +35,7 @@ struct MemberDirectory {
   /// The database, or the empty directory in its place that keeps etcd from starting.
   var database: String { root + "/member/snap/db" }
   /// The file that has the journal.
-  var journalPath: String { root + "/assay-replace.json" }
+  var journalPath: String { root + "/" + DataDirLayout.replacementNotesName }
 
   /// Returns where the parts are; nil if the directory has no member.
   func layout() throws -> DataDirLayout? {
@@ -137,10 +137,6 @@ struct MemberDirectory {
     writer.strings("endpoints", journal.endpoints)
     writer.field("isFinished", journal.isFinished)
     writer.endObject()
-    let new = journalPath + ".new"
-    if try files.exists(new) { try files.remove(new) }
-    try files.createFile(new, writer.bytes + [0x0A])
-    try files.rename(new, to: journalPath)
-    try files.syncDirectory(root)
+    try files.replaceNotes(at: journalPath, by: writer.bytes)
   }
 }

@@ -12,8 +12,6 @@ internal import ProtoWire
 /// Each step first looks whether it is done already, and prints a line when it is.
 final class MemberJoin {
   private let replacement: Replacement
-  /// All members, if the new one is the second voter: nobody can list them until it runs.
-  private var membersWithoutQuorum: [ClusterMember]?
   private var hasRestarted = false
   private var cluster: RunningCluster { replacement.cluster }
   private var directory: MemberDirectory { replacement.directory }
@@ -72,11 +70,7 @@ final class MemberJoin {
     }
     try host.files.syncDirectory(root.parentDirectory)
     host.tell("set the old files aside: \(shown(old))")
-    guard request.startsServer, let start = service.startCommand else {
-      return host.tell("start \(product.title), which adds its member itself")
-    }
-    try host.run(start, in: old, seconds: request.waitSeconds)
-    host.tell("started \(product.title), which adds its member itself; that is not checked")
+    host.tell("start \(product.title), which adds its member itself")
   }
 
   private func addNew() throws {
@@ -89,9 +83,10 @@ final class MemberJoin {
         }
         return added
       }
-      // etcd takes one learner at a time. A voter is safe too: all other voters run, and agree.
+      // etcd takes one learner at a time. A voter is safe too if the others are a quorum without it.
       let isLearner =
-        journal.isLearner || request.startsServer && !members.contains(where: \.isLearner)
+        journal.isLearner || !members.contains(where: \.isLearner)
+        || replacement.otherVoters(members).count == 1
       let addition = MemberAddRequest.with {
         ($0.peerURLs, $0.isLearner) = (journal.peerURLs, isLearner)
       }
@@ -99,15 +94,10 @@ final class MemberJoin {
       guard let added = answer.member else {
         throw Refusal(reason: "the answer names no member", isTemporary: true)
       }
-      if !isLearner, replacement.otherVoters(members).count == 1 {
-        membersWithoutQuorum = members + [added]
-      }
       return added
     }
     replacement.journal.newID = new.id
     host.tell("added \(name) as a \(new.isLearner ? "learner" : "voter"), \(hexadecimal(new.id))")
-    guard membersWithoutQuorum != nil else { return }
-    host.tell("the cluster has no quorum now, and serves again once \(name) runs")
   }
 
   /// Returns the new member and all members.
@@ -125,13 +115,11 @@ final class MemberJoin {
 
   private func changeFlags() throws {
     // A member that joins asks any other one for the list, and ends if that differs from its flags.
-    let members =
-      try membersWithoutQuorum
-      ?? repeating {
-        let members = try currentMembers().all
-        _ = try cluster.reach(replacement.otherVoters(members))
-        return members
-      }
+    let members = try repeating {
+      let members = try currentMembers().all
+      _ = try cluster.reach(replacement.otherVoters(members))
+      return members
+    }
     guard let deployment = service.deployment else { return }
     let changes = deployment.changes(toJoin: replacement.initialCluster(of: members))
     if try !deployment.texts(setting: changes, on: host.files).isEmpty, replacement.isAdded {
@@ -142,15 +130,15 @@ final class MemberJoin {
 
   /// Says how to start etcd; returns whether nothing is left for a further run.
   private func leaveStart() throws -> Bool {
-    // An earlier run without --no-start has added a learner.
-    let new = replacement.isAdded ? try repeating(currentMembers).new : nil
-    let needsPromotion = new?.isLearner == true && !journal.isLearner
-    if needsPromotion, let new, case .success = try replacement.find(new) {
+    let (new, members) = try repeating(currentMembers)
+    let needsPromotion = new.isLearner && !journal.isLearner
+    // The operator has allowed the start, so the learner runs, or is about to.
+    if needsPromotion, replacement.isAdded, try !directory.isSetAside() {
       try promote()
       return true
     }
     if service.deployment == nil {
-      let members = try membersWithoutQuorum ?? repeating(currentMembers).all
+
       host.tell(
         "give etcd these two settings in place of any that it has, as variables or as the flags "
           + "--initial-cluster and --initial-cluster-state; with the old ones it may start a new, "
@@ -253,6 +241,11 @@ final class MemberJoin {
         ? "; etcd runs, and may still be catching up or not reach its peers"
         : "; no server has \(shown(directory.root)) open, so etcd has not started or has ended"
       if hasRun { refusal.reason += ". \(anew)" }
+      // From 3.6 on, a member that has got a snapshot may open its client port only after a further
+      // entry. In an idle cluster none comes, so this request makes one that changes nothing.
+      if try directory.isInUse() {
+        _ = try host.result(of: AlarmRequest(), at: cluster.endpoints[0], CallOptions())
+      }
       throw refusal
     }
   }

@@ -28,8 +28,9 @@ extension Command {
       count where an option is not given.
 
       The deployment gives DIR, the certificates, the flags and the supervisor. Where it does not
-      show what starts etcd, stop etcd yourself and give --no-start. The member is then added as
-      a voter, and its start is left to you. k3s and RKE2 add their member themselves.
+      show what starts etcd, stop etcd yourself and give --no-start. Start
+      the learner, and run the same command again, which promotes it. k3s and RKE2 need --no-start,
+      and add their member themselves.
 
       Exits with 0 when it is done, and with 4 if it has only shown the plan, has refused, or
       has not come to its end.
@@ -51,7 +52,7 @@ extension Command {
 
 private let directory = Argument("DIR", "data directory of the member", count: .optional)
 private let yes = Option.flag("yes", "carry the plan out")
-private let noStart = Option.flag("no-start", "add a voter, and do not start etcd")
+private let noStart = Option.flag("no-start", "leave the stop and the start of etcd to you")
 private let endpoints = Option.text("endpoints", "URL,...", "client URLs of the other members")
 private let memberName = Option.text(
   "name",
@@ -86,6 +87,9 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   }
   if let own = deployment?.dataDirectory, try userFiles.realPath(own) != userFiles.realPath(root) {
     throw UsageError("the deployment runs \(shown(own)), and not \(shown(root))")
+  }
+  if let product = deployment?.product, !arguments.has(noStart) {
+    throw UsageError("stop and start \(product.title) yourself, and give --no-start")
   }
   if deployment?.supervisor == nil, !arguments.has(noStart) {
     let missing = deployment == nil ? "--deployment or --unit" : "the --unit that reads this file"

@@ -7,6 +7,9 @@ internal import Environment
 final class MemberService {
   /// How etcd is started, as of the last command; nil if the operator does that.
   private(set) var deployment: Deployment?
+  /// The command that starts etcd and what its stop has ended, without waiting; nil if none is known.
+  let startCommand: ShellCommand?
+
   private let directory: MemberDirectory
   private let seconds: Int
   private let host: any MemberHost
@@ -19,7 +22,7 @@ final class MemberService {
     on host: any MemberHost
   ) {
     (self.deployment, self.directory) = (deployment, directory)
-    (self.seconds, self.host) = (seconds, host)
+    (self.seconds, self.host, startCommand) = (seconds, host, deployment?.startCommand)
   }
 
   /// Whether the manifest lies where a kubelet runs it.
@@ -27,11 +30,9 @@ final class MemberService {
     if case .kubelet(_, _, isLive: true) = deployment?.supervisor { true } else { false }
   }
 
-  /// The command that starts etcd, and does not wait for it; nil if none is known.
-  var startCommand: ShellCommand? { deployment?.supervisor?.start }
-
   /// Stops etcd, and waits for its end.
   func stop() throws {
+    if let reset = deployment?.resetCommand { try run(reset) }
     for command in deployment?.stopCommands ?? [] { try run(command) }
     let seconds = deployment?.supervisor == nil ? 0 : seconds
     guard try directory.layout()?.waitUntilStopped(seconds: seconds, on: host) != false else {

@@ -280,9 +280,14 @@ final class Replacement {
   /// Returns `--initial-cluster` for the new member among others.
   func initialCluster(of members: [ClusterMember]) -> String {
     let others = members.filter { $0.id != journal.newID }
-    return
-      (others.flatMap { member in member.peerURLs.map { "\(member.nameOrID)=\($0)" } }
-      + journal.peerURLs.map { "\(journal.name)=\($0)" }).joined(separator: ",")
+    // etcd takes equal names for one member with several URLs, and compares only the URLs.
+    let names = others.map(\.nameOrID) + [journal.name]
+    let urls = others.flatMap { member in
+      let name =
+        names.count { $0 == member.nameOrID } > 1 ? hexadecimal(member.id) : member.nameOrID
+      return member.peerURLs.map { "\(name)=\($0)" }
+    }
+    return (urls + journal.peerURLs.map { "\(journal.name)=\($0)" }).joined(separator: ",")
   }
 
   /// Throws unless the others can do without the member and its files; returns what was shown of both.
@@ -305,12 +310,11 @@ final class Replacement {
     }
     let leader = others.first(where: \.isLeader) ?? others[0]
     let kept = try losses.check(old, against: leader, mayBeForced: mayBeForced)
-    let isSecond = others.count == 1 && !request.startsServer && !journal.isLearner
+
     let quorum =
       "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
       + listed(others.map(\.member.title))
-    let second = "as the second voter, it is needed for a quorum: start it right afterwards"
-    return ([quorum] + agreement + (isSecond ? [second] : []), kept)
+    return ([quorum] + agreement, kept)
   }
 
   /// The steps as the operator reads them.
@@ -321,10 +325,8 @@ final class Replacement {
     if journal.oldID != 0 { steps.append("removes \(name), \(hexadecimal(journal.oldID))") }
     steps.append("sets the files in \(root) aside")
     let start = request.startsServer ? service.startCommand?.text : nil
-    if let product = deployment?.product {
-      return steps + (start.map { ["starts \(product.title), which adds its member: \($0)"] } ?? [])
-    }
-    steps.append("adds \(name) at \(shown(journal.peerURLs.joined(separator: ",")))")
+    if deployment?.product != nil { return steps }
+    steps.append("adds \(name) as a learner, at \(shown(journal.peerURLs.joined(separator: ",")))")
     if isAdded { steps = hasOldLog ? ["sets the old WAL aside, with the files in \(root)"] : [] }
     if let deployment {
       let names = deployment.changes(toJoin: "").map {

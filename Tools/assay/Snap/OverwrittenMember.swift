@@ -39,7 +39,7 @@ struct OverwrittenMember {
     }
     path = found.path
     finished = try output.finishExchange(in: path)
-    if try userFiles.list(path).allSatisfy({ $0.name == "lost+found" }) {
+    if try userFiles.list(path).allSatisfy({ DataDirLayout.isLeftover($0.name) }) {
       throw UsageError(
         "\(shown(path)) is empty; mount its disk. To restore a new one, give --data-dir, --name and "
           + "--initial-cluster, and --bump-revision \(MemberCommands.revisionBump) --mark-compacted in "

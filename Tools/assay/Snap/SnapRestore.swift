@@ -283,7 +283,7 @@ private func restore(
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> ExitStatus {
-  let disk = userFiles
+  let (disk, accepts) = (userFiles, arguments.has(acceptLoss))
   do {
     let source = try CheckedDatabase(
       path,
@@ -306,7 +306,7 @@ private func restore(
     let lacksWrites = restore.log.isOfMember && output.describeLosses(restore.log, source)
     guard
       try !losesV2Keys(in: source.layout, arguments, output) && !lacksWrites
-        || output.accepts(loss: arguments.has(acceptLoss))
+        || output.accepts(loss: accepts)
     else { return .errorsFound }
 
     let advice = try advice(on: source, for: plan.founders, arguments)
@@ -317,7 +317,6 @@ private func restore(
       return .clean
     }
     let bumped = arguments.has(inPlace) && plan.revisionBump != nil ? restore.revision : nil
-    let accepts = arguments.has(acceptLoss)
     if try output.refusesBump(to: bumped, of: target, accepts: accepts) { return .errorsFound }
     for line in advice { output.remark(line) }
     if let member = plan.member, let old = plan.old {
@@ -341,6 +340,7 @@ private func restore(
       let members = plan.founders.members.sorted { $0.name < $1.name }
       output.describe(restore, summary, members.map { ($0, target + "/" + $0.name) })
     }
+    if plan.member != nil { try output.removeTombstone(in: target) }
     output.describeAlarms(source)
     return .clean
   } catch let refusal as DatabaseRefusal {

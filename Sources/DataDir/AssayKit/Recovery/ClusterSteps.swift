@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import Findings
+internal import RemoteFiles
 internal import SchemaFormat
 
 /// The commands that start, replace and restore the members of a survey; it decides nothing.
@@ -75,7 +76,9 @@ struct ClusterSteps {
     let (voters, learners) = (joining.filter(\.seat.isVoter), joining.filter { !$0.seat.isVoter })
     var steps = voters.dropFirst().filter { areListed && $0.seat.isListed }.map { seat, _ in
       let command = control.command.adding(["member", "remove", seat.record.idText])
-      return RecoveryStep(command, .removeMember(name: seat.name), hints: control.hints)
+      return RecoveryStep(command, .removeMember(name: seat.name), hints: control.hints).beside(
+        clientHost(serving)
+      )
     }
     var cluster = serving
     // A rebuilt cluster has no learners; a note tells the operator to add them.
@@ -99,8 +102,9 @@ struct ClusterSteps {
   }
 
   /// Writes each voter of a new cluster from a database or a directory, and starts them.
-  func restore(_ source: String, options: [String], loses losses: [DataLoss]) -> [RecoveryStep] {
-    let voters = survey.seats.filter(\.isVoter)
+  func restore(_ source: String, as voters: [Seat], options: [String], loses losses: [DataLoss])
+    -> [RecoveryStep]
+  {
     let revision = survey.outage.sites.compactMap(\.parts.backend?.revision).max() ?? 0
     let steps =
       voters.flatMap(makeDirectory)
@@ -130,7 +134,21 @@ struct ClusterSteps {
     let voters = seats.filter(\.isVoter)
     let control = control(of: voters.isEmpty ? survey.voters : voters)
     let command = ShellCommand(["assay", "member", "wait"] + control.options)
-    return [RecoveryStep(command, .waitUntilServing, hints: control.hints)]
+    return [
+      RecoveryStep(command, .waitUntilServing, hints: control.hints).beside(clientHost(seats))
+    ]
+  }
+
+  /// Returns the directory on whose host a client has certificates and reaches the members; nil for here.
+  private func clientHost(_ seats: [Seat]) -> String? {
+    let (supervision, named) = (survey.outage.setting.supervision, seats.filter(\.isNamed))
+    if let deployed = named.first(where: { supervision.runs($0.directory) }) {
+      return deployed.directory
+    }
+    let isFar = { (seat: Seat) in
+      RemotePath(seat.directory) != nil && seat.site?.report.origin?.isConnected != false
+    }
+    return supervision.named == nil && named.allSatisfy(isFar) ? named.first?.directory : nil
   }
 
   private func commands(_ seat: Seat, _ cluster: [Seat]) -> MemberCommands {

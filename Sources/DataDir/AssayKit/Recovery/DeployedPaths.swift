@@ -111,14 +111,6 @@ struct DeployedPaths {
     if let reason = deployment.lackOfSupervisor {
       remarks.append("\(shown(deployment.path)): no step stops or starts etcd, because \(reason)")
     }
-    if let directory = deployment.dataDirectory, let product = deployment.product,
-      let command = product.keeping(directory, on: assay.fileSystem)
-    {
-      remarks.append(
-        "\(shown(directory)): at its next start, \(product.title) sets this directory aside, because "
-          + "the member was removed; to keep it, first run `\(command.text)`"
-      )
-    }
     flags.learnerCountMax = deployment["max-learners"].flatMap { Int($0) }
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
     try putOwnFirst(deployment, assay, takesCopy: takesCopy)

@@ -10,14 +10,16 @@ internal import KubernetesObjects
 /// Takes a report, and hands on its first line: what the worst finding means.
 struct ImpactSummary {
   let report: TargetReport
+  /// Whether a plan has steps for its files.
+  let isPlanned: Bool
 
   private var parts: DirectoryParts? { report.parts }
 
-  /// The impact by the findings and their steps; nil if nothing needs to be done.
-  var withoutRepair: Impact? {
+  /// Returns the impact with steps that have no repair of it; nil if nothing needs to be done.
+  func impact(of planned: [RecoveryStep]) -> Impact? {
     guard let harm else { return nil }
     var impact = Impact(harm)
-    let steps = report.groups.first?.steps ?? []
+    let steps = planned.isEmpty ? report.groups.first?.first.steps ?? [] : planned
     let isReplaced = steps.contains { if case .replaceMember = $0.purpose { true } else { false } }
     if isReplaced, steps.allSatisfy(\.losses.isEmpty) { impact.outlook = .replaced }
     return impact
@@ -35,7 +37,9 @@ struct ImpactSummary {
   /// What has happened; nil if nothing needs to be done.
   private var harm: Impact.Harm? {
     let groups = report.groups
-    let harmful = groups.filter { $0.first.severity == .error || !$0.steps.isEmpty }.map(\.first)
+    let harmful = groups.map(\.first).filter {
+      $0.severity == .error || !$0.steps.isEmpty || isPlanned && $0.asksForRecovery
+    }
     guard let worst = harmful.ordered(by: { $0.harmRank < $1.harmRank }).first
     else { return report.isDiskFull ? .other(.diskFull) : nil }
     if report.hasOtherHistory { return .otherHistory }

@@ -21,6 +21,9 @@ struct MemberSite {
   /// Whether this member was removed, and the directory of its replacement is also given.
   private var isSucceeded = false
 
+  /// How it is started; nil if that is not known.
+  var start: MemberStart?
+
   /// Takes the facts from a report; nil if it is about a single segment or snapshot.
   init?(_ report: TargetReport) {
     guard let parts = report.parts else { return nil }
@@ -77,7 +80,7 @@ struct MemberSite {
   func steps(for finding: Finding) -> [RecoveryStep] {
     let isError = finding.severity == .error
     if isError, finding.isRepairable, let root, parts.isUnstarted {
-      return [
+      return (start?.joinsExisting == true ? joinAnew : nil) ?? [
         .setAside(parts.layout, endingAt: lastEntry, .setEmptyAside, loses: []),
         .allowStart(in: root, .allowFirstStart),
       ]
@@ -135,6 +138,18 @@ extension MemberSite {
       steps[0].hints.append(.orRestore(ShellCommand.restore(root, to: root + ".restored")))
     }
     return steps
+  }
+
+  /// Replaces the member that its deployment names; nil if that shows no other members.
+  ///
+  /// One that was started empty under its old id would only fail again.
+  var joinAnew: [RecoveryStep]? {
+    guard let start, !start.otherPeerURLs.isEmpty, let name = start.name else {
+      return nil
+    }
+    var new = newMember(MemberRecord(id: 0, peerURLs: start.peerURLs, name: name))
+    new.isKnown = false
+    return new.replacing(controlOfOthers)
   }
 
   /// The owner with an empty directory, and with etcd's defaults for what is not known of it.

@@ -33,8 +33,12 @@ struct NewMember {
       .adding((losses.isEmpty ? [] : ["--accept-loss"]) + ["--no-start", "--yes"])
     let purpose: Purpose = isRemoved ? .addRemovedMember(name: name) : .replaceMember(name: name)
     let hints = control.hints + (isAssumed ? [.checkOwner] : [])
+    let promotion = RecoveryStep(command, .promoteMember(name: name), hints: control.hints).on(
+      directory
+    )
     return [RecoveryStep(command, purpose, hints: hints, loses: losses).on(directory)]
       + MemberCommands(member: member, cluster: cluster, directory: directory).join(log: log)
+      + (member.isLearner ? [] : [promotion])
   }
 }
 

@@ -83,7 +83,7 @@ struct Outage {
       $0.directory ?? root ?? report?.path
     }
     return used.lazy.compactMap(setting.unpacking).first
-      ?? setting.supervision.steps(steps, in: root).map { setting.hosts.fitted($0, of: root) }
+      ?? setting.supervision.steps(steps, in: root).flatMap { setting.hosts.fitted($0, of: root) }
   }
 
   /// Returns a plan with the same for each option; no step can change an archive.

@@ -20,11 +20,11 @@ struct PlanNotes {
     self.plan = plan
   }
 
-  /// Returns the summary with its warnings.
+  /// Adds the warnings to the summary.
   ///
   /// - Throws: `FileError` if a data directory cannot be listed.
-  func summary() throws -> String {
-    guard !plan.summary.isEmpty else { return "" }
+  func add(to result: inout RecoveryPlan) throws {
+    guard !plan.summary.isEmpty else { return }
     let before = [deleted, subfolders, separateLog, lostCommits ?? laterCommits]
     let after = [
       learners, gone, unnamed, rolledBack, laterBackup, staleQuorum, removed, leftovers,
@@ -34,7 +34,8 @@ struct PlanNotes {
       fullDisks,
       try setAside(),
     ]
-    return (before + [plan.summary] + after).compactMap { $0 }.joined(separator: " ")
+    result.warnings = (before + after).compactMap { $0 }
+    result.summary = (before + [plan.summary] + after).compactMap { $0 }.joined(separator: " ")
   }
 
   private func names(_ sites: some Sequence<MemberSite>) -> String? {
@@ -181,7 +182,7 @@ struct PlanNotes {
 
   /// Whether a removed member is to come back is for the operator to say.
   private var removed: String? {
-    guard let comparison = survey.comparison, plan.way == .keep, survey.situation.quorum == .kept
+    guard let comparison = survey.comparison, startsMembers, survey.situation.quorum == .kept
     else { return nil }
     let taken = comparison.roster.flatMap { $0.peerURLs ?? [] }
     let control = ClusterSteps(survey).control(of: survey.voters.filter(\.goesOn))

@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import Deployments
 internal import Findings
 internal import Histories
 internal import SchemaFormat
@@ -44,13 +45,13 @@ struct PlanWriter {
     }
     // Nothing tells whether a directory without a WAL has it elsewhere.
     if outage.sites.count == 1, outage.sites[0].root != nil, outage.sites[0].parts.wal == nil,
-      !outage.setting.supervision.knowsLog
+      !outage.setting.supervision.knowsLog(of: outage.sites[0].directory)
     {
       for position in plan.options.indices {
         plan.options[position].steps[0].hints.append(.unlessLogIsElsewhere)
       }
     }
-    plan.summary = try PlanNotes(survey, plan).summary()
+    try PlanNotes(survey, plan).add(to: &plan)
     return plan
   }
 
@@ -60,31 +61,15 @@ struct PlanWriter {
     return step
   }
 
-  /// Returns how a sound member of several goes on without the others; only the JSON form lists it.
-  func stepsWithoutOthers(_ report: TargetReport) throws -> [RecoveryStep] {
-    guard outage.comparison == nil, outage.setting.plan != nil, survey.situation.way == .keep,
-      let site = MemberSite(report), site.parts.owner != nil, site.needsOthers,
-      report.verdict != .errors, report.findings.allSatisfy(\.steps.isEmpty),
-      let command = site.goOnAlone
-    else { return [] }
-    let isDeployed = !outage.setting.goal.deploymentOptions.isEmpty && report.origin == nil
-    let offer =
-      isDeployed
-      ? try outage.repairs.offer(report, with: []) {
-        ($0.goesOnAlone, $0.offersConsistent) = (true, false)
-      } : nil
-    let start =
-      offer == nil ? [] : steps.start(survey.seats.filter(\.goesOn), changed: [site.directory])
-    let all = outage.fitted([offer?.step ?? RecoveryStep(command, .goOnAlone)] + start, of: report)
-    return RecoveryPlan(.rebuild, "", options: [RecoveryOption("", nil, steps: all)]).steps
-  }
-
   // MARK: A quorum goes on
 
   /// Members that need no work are only started; one member alone gets no plan for that.
   private func keep() throws -> RecoveryPlan {
     let going = survey.seats.filter(\.goesOn)
-    guard outage.comparison != nil, !going.isEmpty else {
+    let parked = going.filter {
+      outage.setting.supervision.starts[$0.directory]?.parkedPaths.isEmpty == false
+    }
+    guard outage.comparison != nil || !parked.isEmpty, !going.isEmpty else {
       guard let comparison = outage.comparison else { return RecoveryPlan(.keep, "") }
       let advice =
         comparison.voterCount > 0 ? "Name the data directories of the members for a plan." : ""
@@ -94,14 +79,15 @@ struct PlanWriter {
     let action = going.allSatisfy(\.isRunning) ? "etcd runs on" : "Start"
     let summary =
       "\(action) \(going.titles): \(hasQuorum ? reach.text : "nothing of these files is lost")."
-    guard hasQuorum, going.count > 1, !going.allSatisfy(\.isRunning),
+    guard hasQuorum && going.count > 1 && !going.allSatisfy(\.isRunning) || !parked.isEmpty,
       going.allSatisfy({ $0.site?.report.verdict != .errors })
     else { return RecoveryPlan(.keep, summary) }
     var start = steps.startInOrder(going, changed: [])
     if !start.isEmpty { start[0].losses = reach.losses }
     let option = RecoveryOption(
       "start \(going.titles)",
-      reach.losses.isEmpty ? try plan(ofNewestIn: going)?.plan.proof.map { Grade($0) } : .unproven,
+      !reach.losses.isEmpty
+        ? .unproven : hasQuorum ? try plan(ofNewestIn: going)?.plan.proof.map { Grade($0) } : nil,
       steps: start
     )
     return RecoveryPlan(.keep, summary, options: start.isEmpty ? [] : [option])

@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import Deployments
 internal import Findings
 
 /// What must be done before the files can be judged; most of it ends with another `assay verify`.
@@ -136,14 +137,21 @@ struct Preparation {
 
   /// Only `member replace` knows how far it has come; beside other members the plan knows more.
   private var unfinishedReplacement: RecoveryPlan? {
-    guard outage.reports.isEmpty, let directory = setting.gaps.setAside.first else { return nil }
-    let deployment = setting.goal.deploymentOptions
+    let (gaps, starts) = (setting.gaps, setting.supervision.starts)
+    let isAlone = outage.sites.count + gaps.empty.count <= 1 && !setting.areOthersLost
+    let begun = gaps.replacing.first { path in
+      isAlone || outage.sites.contains { $0.root == path && $0.report.isRunning }
+    }
+    guard let directory = begun ?? (outage.reports.isEmpty ? gaps.setAside.first : nil) else {
+      return nil
+    }
     let command = ShellCommand(["assay", "member", "replace", directory])
-      .adding(deployment + (setting.supervision.hasSupervisor ? [] : ["--no-start"]) + ["--yes"])
+      .adding(starts[directory]?.options ?? [])
+      .adding((starts[directory]?.start == nil ? ["--no-start"] : []) + ["--yes"])
     return plan(
       "finish the replacement",
-      "The files of \(shown(directory)) were set aside, and it has not joined its cluster again.",
-      [RecoveryStep(command, .resumeReplacement)]
+      "The member in \(shown(directory)) is being replaced, and has not joined its cluster again.",
+      setting.hosts.fitted(RecoveryStep(command, .resumeReplacement).on(directory), of: nil)
     )
   }
 }

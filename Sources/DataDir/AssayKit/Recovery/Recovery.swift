@@ -34,6 +34,8 @@ package struct Recovery {
     var hostOptions: [String] = []
     /// Whether the operator says that the members which are not named are lost for good.
     package var areOthersLost = false
+    /// The path to which the operator wants all named members to go back; nil to find the best way.
+    var backup: String?
     /// Whether only one part of each path was checked.
     var isPartial = false
     /// The paths without a report.
@@ -62,9 +64,9 @@ package struct Recovery {
     func isPacked(_ path: String) -> Bool { unpacking(path) != nil }
   }
 
-  /// The reports; a finding lists the steps that take it away.
+  /// The reports, each with its first line.
   package private(set) var reports: [TargetReport]
-  /// The comparison, with the plan if that is about a cluster.
+  /// The comparison, with what each repaired member then has.
   package private(set) var comparison: MembersReport?
   /// The plan.
   package let plan: RecoveryPlan
@@ -75,24 +77,21 @@ package struct Recovery {
   package init(of reports: [TargetReport], comparison: MembersReport? = nil, _ setting: Setting)
     throws
   {
-    let reports = try reports.map { try FindingSteps(report: $0).agreeingWithRepair(setting) }
-    let outage = Outage(
-      reports.map { FindingSteps(report: $0).own(comparison, reports, setting) },
-      comparison,
-      setting
-    )
-    let writer = try PlanWriter(ClusterSurvey(outage))
-    let plan = try outage.fitted(writer.plan())
-    self.plan = plan
-    self.reports = try outage.reports.map { report in
-      var report = try FindingSteps(report: report).following(plan, outage)
-      report.wayOut = try writer.stepsWithoutOthers(report)
-      return report
+    let checked = try reports.map { try ReportOutlook(report: $0).agreeingWithRepair(setting) }
+    let outage = Outage(OwnSteps.found(in: checked, comparison, setting), comparison, setting)
+    var plan: RecoveryPlan
+    if let backup = setting.backup {
+      plan = outage.fitted(try Restore.plan(of: outage, from: backup))
+      self.comparison = comparison
+    } else {
+      let writer = try PlanWriter(ClusterSurvey(outage))
+      plan = try outage.fitted(writer.plan())
+      self.comparison = writer.comparison
     }
-    self.comparison = writer.comparison
-    self.comparison?.plan = plan.summary.isEmpty ? nil : plan
-    let directories = outage.sites.map(\.directory)
-    self.comparison?.fates = directories.map(plan.fate)
+    self.reports = try outage.reports.map { try ReportOutlook(report: $0).after(plan, outage) }
+    plan.isConflict =
+      plan.way == .choose || plan.options.count > 1 && reports.contains(where: \.hasOtherHistory)
+    self.plan = setting.backup == nil ? OwnSteps(outage: outage).added(to: plan) : plan
   }
 }
 
@@ -104,6 +103,8 @@ struct PathGaps: Sendable {
   var missing: [String] = []
   /// Those of them in which `member set-aside` keeps etcd from starting.
   var setAside: [String] = []
+  /// Directories in which `member replace` has not come to its end.
+  var replacing: [String] = []
   /// Paths that may exist, but could not be read.
   var unread: [String] = []
   /// Deleted data directories, and the file in `/proc` by which a server still has each database.

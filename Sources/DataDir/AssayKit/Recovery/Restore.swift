@@ -13,11 +13,48 @@ internal import SchemaFormat
 struct Restore {
   private let survey: ClusterSurvey
   private let givenUp: [DataLoss]
+  /// The members of the new cluster.
+  private var voters: [Seat]
   private var outage: Outage { survey.outage }
 
   init(_ survey: ClusterSurvey, givingUp losses: [DataLoss] = []) {
     self.survey = survey
     givenUp = losses
+    voters = survey.seats.filter(\.isVoter)
+  }
+
+  /// Returns the plan that takes all named members back to one backup, whatever they have.
+  ///
+  /// - Throws: `FileError` if a file cannot be read a second time.
+  static func plan(of outage: Outage, from backup: String) throws -> RecoveryPlan {
+    guard let source = outage.sites.first(where: { $0.path == backup }),
+      source.parts.backend != nil,
+      source.report.verdict != .errors
+    else { return RecoveryPlan(.restore, "\(shown(backup)) is no sound backup; verify it alone.") }
+    // The first list counts, and a member that has gone on alone has a short one.
+    let sites = outage.sites.ordered { $0.parts.members.count > $1.parts.members.count }
+    let survey = try ClusterSurvey(outage, keeping: Side(paths: sites.map(\.path)))
+    var restore = Restore(survey)
+    restore.voters = survey.seats.filter(\.isNamed)
+    for position in restore.voters.indices { restore.voters[position].record.isLearner = false }
+    let named =
+      outage.sites.filter { $0.path != backup }.compactMap(\.root) + outage.setting.gaps.empty
+    let unplaced = named.filter { !restore.voters.map(\.directory).contains($0) }
+    guard unplaced.isEmpty, !named.isEmpty else {
+      let names =
+        unplaced.isEmpty
+        ? "Name the data directory of each member."
+        : "No file shows which member has \(listed(unplaced.map(shown)))."
+      return RecoveryPlan(.ask, "\(names) `assay restore` takes names and peer URLs.")
+    }
+    guard survey.unnamed.isEmpty else {
+      return RecoveryPlan(
+        .ask,
+        "Name the directory of \(survey.unnamed.titles) too, or add --alone if that is lost for good: on its old files it would be a second cluster."
+      )
+    }
+    let option = try restore.graded(source)
+    return RecoveryPlan(.restore, "\(option.title.capitalized).", options: [option])
   }
 
   /// The newest undamaged source of each history, the newest first.
@@ -58,17 +95,19 @@ struct Restore {
   /// The ways to restore; none if no file shows the members.
   func options() throws -> [RecoveryOption] {
     guard !survey.voters.isEmpty else { return [] }
-    return try sources.flatMap { site in
-      var whole = option(site)
-      // A directory has entries beyond its database, so only the restore finds its revision.
-      if site.kind != .dataDir, path(of: site) == site.source, site.report.origin == nil,
-        let proof = try outage.repairs.plan(site.report, with: [], { $0.provesSoundFiles = true })?
-          .proof
-      {
-        whole.grade = Grade(proof, mayHaveGoneOn: true)
-      }
-      return [continued(site), whole].compactMap { $0 }
+    return try sources.flatMap { try [continued($0), graded($0)].compactMap { $0 } }
+  }
+
+  private func graded(_ site: MemberSite) throws -> RecoveryOption {
+    var whole = option(site)
+    // A directory has entries beyond its database, so only the restore finds its revision.
+    if site.kind != .dataDir, path(of: site) == site.source, site.report.origin == nil,
+      let proof = try outage.repairs.plan(site.report, with: [], { $0.provesSoundFiles = true })?
+        .proof
+    {
+      whole.grade = Grade(proof, mayHaveGoneOn: true)
     }
+    return whole
   }
 
   /// No proof has compared the source with the files that a restore replaces.
@@ -93,13 +132,14 @@ struct Restore {
     )
     let steps = ClusterSteps(survey).restore(
       path(of: site),
+      as: voters,
       options: (isFile ? site.liesInMember : !v2Keys.isEmpty) ? ["--accept-loss"] : [],
-      loses: givenUp + replacedFiles(beside: site)
-        + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
+      loses: givenUp + (isFile || survey.voters.count > 1 || givenUp.isEmpty ? [later] : [])
+        + replacedFiles(beside: site)
         + v2Keys
     )
     return RecoveryOption(
-      "restore \(shown(path(of: site))) as \(survey.voters.titles)",
+      "restore \(shown(path(of: site))) as \(voters.titles)",
       .unproven,
       raisesRevision: true,
       steps: steps
@@ -118,6 +158,7 @@ struct Restore {
     else { return nil }
     let steps = ClusterSteps(survey).restore(
       site.source,
+      as: voters,
       options: ["--source", log.source, "--index", "\(last)"],
       loses: givenUp + replacedFiles(beside: site)
         + [DataLoss(.mayBeLost, .told("all that was written after entry \(last)"))] + v2Keys

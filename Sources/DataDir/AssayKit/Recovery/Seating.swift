@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import Deployments
 internal import EtcdMessages
 internal import SchemaFormat
 
@@ -51,9 +52,8 @@ struct Seating {
     for position in seats.indices
     where seats[position].record.clientURLs.isEmpty && seats[position].isNamed {
       // Up to 3.5, only the WAL and the snapshots have the client URLs, and these may be lost.
-      seats[position].record.clientURLs = outage.setting.supervision.clientURLs(
-        of: seats[position].directory
-      )
+      seats[position].record.clientURLs =
+        outage.setting.supervision.starts[seats[position].directory]?.clientURLs ?? []
     }
     let folder = { (seat: Seat) in seat.title.split(separator: "/").last ?? "" }
     seats = seats.ordered { folder($0) < folder($1) }
@@ -125,16 +125,20 @@ struct Seating {
 
   /// Seats directories without a member id, and perhaps the empty ones.
   private mutating func place(_ directories: [MemberSite], hasEmpty: Bool) {
-    var bare = directories
-    if let known = outage.setting.goal.member,
-      let first = bare.first(where: { outage.setting.supervision.runs($0.directory) }),
-      let position = seats.firstIndex(where: { !$0.isNamed && $0.record.isSame(as: known) })
-    {
-      seats[position].site = first
-      bare.removeAll { $0.path == first.path }
-    }
     let empty = hasEmpty ? outage.setting.gaps.empty : []
-    unplaced = seats.place(bare.map { ($0.path, $0) } + empty.map { ($0, nil) })
+    var rest: [(path: String, site: MemberSite?)] = []
+    for (path, site) in directories.map({ ($0.path, Optional($0)) }) + empty.map({ ($0, nil) }) {
+      // A deployment tells which member it starts.
+      let start = outage.setting.supervision.starts[site?.directory ?? path]
+      let known = MemberRecord(id: 0, peerURLs: start?.peerURLs ?? [], name: start?.name ?? "")
+      guard let position = seats.firstIndex(where: { !$0.isNamed && $0.record.isSame(as: known) })
+      else {
+        rest.append((path, site))
+        continue
+      }
+      (seats[position].site, seats[position].emptyPath) = (site, site == nil ? path : nil)
+    }
+    unplaced = seats.place(rest)
   }
 }
 

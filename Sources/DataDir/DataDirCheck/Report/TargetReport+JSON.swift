@@ -3,7 +3,7 @@ internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
 
-/// The JSON form of reports, schema version 1; unknown fields are left out.
+/// The JSON form of reports, schema version 2; unknown fields are left out.
 ///
 /// > Source: verify.md, "JSON form".
 extension TargetReport {
@@ -19,13 +19,13 @@ extension TargetReport {
     writer.key("findings")
     writer.beginArray()
     for (finding, cause) in zip(findings, findings.causes) {
-      finding.write(to: &writer, path: path, cause: cause)
+      finding.write(to: &writer, cause: cause)
     }
     writer.endArray()
     writer.strings("unproven", unproven)
     if !digests.isEmpty { writer.objects("digests", digests) { $1.writeFields(to: &$0) } }
     if !start.isEmpty { writer.values("start", start) { $1.write(to: &$0) } }
-    if !wayOut.isEmpty { writer.values("ifQuorumIsLost", wayOut) { $1.write(to: &$0) } }
+
     writer.key("covered")
     writer.beginObject()
     writer.field("bytes", covered.readByteCount)

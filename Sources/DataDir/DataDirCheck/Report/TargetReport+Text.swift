@@ -9,7 +9,7 @@ internal import SchemaFormat
 extension TargetReport {
   /// The lines of the report, without line ends.
   package func lines(_ form: ReportForm) -> [String] {
-    if form.isBrief { return briefLines(form) }
+
     let worst = findings.map(\.severity).max()
     var lines = (impact.map { [form.paint($0.text, worst), ""] } ?? []) + identityLines(form)
     for layer in Layer.allCases {
@@ -20,11 +20,7 @@ extension TargetReport {
     lines += digests.flatMap { form.wrap($0.text, after: label("digest")) }
     let groups = groups
     if !groups.isEmpty { lines.append("") }
-    var known: [RecoveryStep] = []
-    for group in groups {
-      lines += group.lines(form, known: known)
-      known += group.steps
-    }
+    lines += groups.flatMap { $0.lines(form) }
     if !groups.isEmpty { lines.append("") }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
     let read = "\(grouped(covered.readByteCount)) of \(grouped(covered.byteCount)) bytes"
@@ -86,21 +82,9 @@ extension TargetReport {
     let groups = groups
     let worst = groups.first?.first.severity
     let verdict = form.paint(groups.verdictText, worst)
-    // While an error has no repair, the step for a warning is not what comes next.
-    let isRefused = worst == .error && groups.first?.first.refusal != nil
-    let urgent = groups.filter { !isRefused || $0.first.severity == .error }
-    if let steps = urgent.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
-      if form.planLines.isEmpty, steps.allSatisfy(form.laterSteps.contains) { return verdict }
-      if form.hasConflict { return "\(verdict); choose the history to keep above" }
-      let verdict = verdict + (form.hasChoice ? "; choose an option above, or take the first" : "")
-      // A step that only waits comes with the request to stop etcd, which is no command.
-      guard case .waitUntilStopped(_, isStopped: false) = steps[0].purpose else {
-        return "\(verdict); next: \(steps[0].command.text)"
-      }
-      return "\(verdict); stop etcd; next: \((steps.firstAction ?? steps[0]).command.text)"
-    }
+    if let next = form.next { return "\(verdict); \(next)" }
     guard let cause = groups.first?.first, cause.severity == .error else { return verdict }
-    if cause.refusal != nil { return verdict }
+    if cause.refusal != nil || form.isPlanned(cause) { return verdict }
     return "\(verdict); next: assay explain \(cause.problem.id)"
   }
 

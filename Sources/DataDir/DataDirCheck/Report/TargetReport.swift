@@ -138,8 +138,6 @@ package struct TargetReport: Sendable {
 
   /// The effect of the most severe finding on users; nil if no action is needed.
   package var impact: Impact?
-  /// Steps to take after a loss of quorum; empty unless the member is healthy and has peers.
-  package var wayOut: [RecoveryStep] = []
   /// What a repair without further sources would do; nil if none was planned.
   package var prospect: RepairProspect?
   /// The digest that it comes from; nil if the files were read here.

@@ -83,7 +83,8 @@ package struct MemberRestore<Runner: WorkRunner> {
     let isThere = try fileSystem.exists(target)
     if isThere,
       try fileSystem.list(target).contains(where: {
-        $0.name != "lost+found" && !$0.name.hasPrefix("member" + StagedOutput.partialSuffix)
+        !DataDirLayout.isLeftover($0.name)
+          && !$0.name.hasPrefix("member" + StagedOutput.partialSuffix)
       })
     {
       throw RestoreError.notEmpty(path: target)

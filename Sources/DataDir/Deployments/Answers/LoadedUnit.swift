@@ -3,7 +3,8 @@
 /// > Source: systemctl(1), `show`; `systemctl-show.c`, `print_property`, in systemd.
 struct LoadedUnit {
   private static let names = [
-    "LoadState", "MainPID", "ExecStart", "Environment", "EnvironmentFiles", "WorkingDirectory",
+    "LoadState", "ActiveState", "MainPID", "ExecStart", "Environment", "EnvironmentFiles",
+    "WorkingDirectory",
   ]
 
   /// The values of each property; a list has a line for each.
@@ -26,6 +27,31 @@ struct LoadedUnit {
 
   /// The main process; 0 if the unit does not run.
   var processID: Int { properties["MainPID"]?.first.flatMap { Int($0) } ?? 0 }
+
+  /// Whether it has failed, or waits for its next try, so that systemd counts its starts against it.
+  var isFailing: Bool { ["failed", "activating"].contains(properties["ActiveState"]?.first) }
+
+  /// Returns the running units that a stop of a unit stops too, and that its start does not start.
+  ///
+  /// > Source: systemd.unit(5), `Requires=`, `Requisite=`, `BindsTo=` and `PartOf=`.
+  static func dependents(of name: String, host: Host) -> [String] {
+    let kinds = ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"]
+    let question = [
+      "systemctl", "show", "--property", (["ActiveState"] + kinds).joined(separator: ","), "--",
+    ]
+    var (units, running, position) = ([name + ".service"], [String](), 0)
+    while position < units.count {
+      let lines = host.programs?.output(of: question + [units[position]])?.split(separator: "\n")
+      let values = Dictionary((lines ?? []).compactMap { String($0).assignment }) { $1 }
+      let isRunning = ["active", "activating", "reloading"].contains(values["ActiveState"])
+      if position > 0, isRunning { running.append(units[position]) }
+      for unit in kinds.flatMap({ quotedWords(values[$0] ?? "") }) where !units.contains(unit) {
+        units.append(unit)
+      }
+      position += 1
+    }
+    return running
+  }
 
   /// Returns its settings in the place of those that were read from the files.
   func settings(for read: SystemdUnit.Settings) -> SystemdUnit.Settings {

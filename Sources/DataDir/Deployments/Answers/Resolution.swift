@@ -17,6 +17,11 @@ struct Resolution: Equatable, Sendable {
   /// Why there is no supervisor, if naming a unit does not help.
   var remark: String?
 
+  /// Whether systemd counts failed starts against the unit.
+  var isFailing = false
+  /// The running units that systemd stops together with it.
+  var dependents: [String] = []
+
   /// Takes the files alone.
   init(_ read: ServerStart, _ supervisor: Supervisor?) {
     (self.read, self.supervisor) = (read, supervisor)

@@ -26,7 +26,7 @@ extension Advice {
       + "`assay member replace --deployment FILE` does all of it. Without that file, first stop "
       + "whatever restarts etcd. The `rmdir` lifts the lock that the first command sets. Keep your "
       + "usual flags, and change only --initial-cluster-state and --initial-cluster; CLUSTER is what "
-      + "the first command prints as ETCD_INITIAL_CLUSTER.",
+      + "the first command prints as ETCD_INITIAL_CLUSTER. The last one makes the learner a voter.",
     joinAnew
   )
 
@@ -35,6 +35,7 @@ extension Advice {
     "assay member replace DIR --name NAME --endpoints ENDPOINT --no-start --yes",
     "rmdir DIR/member/snap/db",
     "etcd --name NAME --data-dir DIR --initial-cluster-state existing --initial-cluster CLUSTER",
+    "assay member replace DIR --name NAME --endpoints ENDPOINT --no-start --yes",
   ]
 
   /// For a cluster that lost its quorum for good.

@@ -5,9 +5,9 @@ extension Finding {
   ///
   /// - Parameters:
   ///   - writer: Receives the object.
-  ///   - path: The path that was checked, for the repair command.
+
   ///   - cause: Index of the finding that explains this one.
-  package func write(to writer: inout JSONWriter, path: String, cause: Int? = nil) {
+  package func write(to writer: inout JSONWriter, cause: Int? = nil) {
     writer.beginObject()
     writer.field("id", problem.id)
     writer.field("name", problem.name)
@@ -24,18 +24,11 @@ extension Finding {
     writer.key("repair")
     writer.beginObject()
     writer.field("class", repair.rawValue)
-    writer.field("command", (steps.firstAction?.command ?? command(for: path))?.text)
-    if !steps.isEmpty { writer.values("steps", steps) { $1.write(to: &$0) } }
     writer.endObject()
     writer.strings("references", problem.references)
     writer.endObject()
   }
 
-  /// Returns a command that is no step, because the operator must complete it; nil for none.
-  private func command(for path: String) -> ShellCommand? {
-    guard problem == .schemaFields else { return nil }
-    return ["etcdutl", "migrate", "--data-dir", path, "--target-version", "VERSION"]
-  }
 }
 
 extension Place {

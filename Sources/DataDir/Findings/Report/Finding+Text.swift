@@ -7,8 +7,12 @@ extension Finding {
   /// Returns a first line that is complete without the others, then what was observed and expected,
   /// and the consequence.
   package func lines(_ form: ReportForm) -> [String] {
-    let location = place.text.isEmpty ? "" : "\(place.text): "
-    return [head(form) + location + problem.title] + detailLines(form)
+    [firstLine(form)] + detailLines(form)
+  }
+
+  /// Id, severity, place and title.
+  func firstLine(_ form: ReportForm) -> String {
+    head(form) + (place.text.isEmpty ? "" : "\(place.text): ") + problem.title
   }
 
   /// Id and severity, in columns of their own.
@@ -19,7 +23,7 @@ extension Finding {
 
   /// What was observed and expected, and what etcd does.
   func detailLines(_ form: ReportForm) -> [String] {
-    if form.isBrief { return severity > .notice ? form.wrap(consequence, after: Self.margin) : [] }
+
     let both = "observed \(observed), expected \(expected)"
     let texts =
       Self.margin.count + both.count <= form.columnCount

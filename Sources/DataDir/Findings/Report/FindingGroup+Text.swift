@@ -4,29 +4,24 @@ extension FindingGroup {
   /// Maximum number of places that are listed for similar findings.
   private static var listedPlaceCountMax: Int { 3 }
 
-  /// Returns the cause, what follows from it, and what helps.
-  ///
-  /// - Parameters:
-  ///   - form: Width, colors, and whether consequences are listed.
-  ///   - known: Commands of groups before this one, which are not repeated.
-  /// - Returns: Lines without line ends.
-  package func lines(_ form: ReportForm, known: [RecoveryStep]) -> [String] {
+  /// Returns the cause, what follows from it, and what helps, as lines without line ends.
+  package func lines(_ form: ReportForm) -> [String] {
     var lines =
-      form.listsAll || causes.count == 1
-      ? causes.flatMap { $0.lines(form) } : alikeLines(form)
-    if !consequences.isEmpty, !form.isBrief { lines += consequenceLines(form) }
-    guard !steps.isEmpty else {
-      if form.isBrief, first.severity == .notice, first.refusal == nil { return lines }
-      return lines + form.wrap("repair: \(first.repairText)", after: Finding.margin)
-    }
-    if steps.allSatisfy(form.laterSteps.contains) {
-      return form.isBrief
-        ? lines : lines + form.wrap("repair: by the plan below", after: Finding.margin)
-    }
-    if steps.allSatisfy(known.contains) {
-      return lines + form.wrap("repair: the commands above also help here", after: Finding.margin)
-    }
-    return lines + steps.lines(form)
+      form.listsAll || causes.count == 1 ? causes.flatMap { $0.lines(form) } : alikeLines(form)
+    if !consequences.isEmpty { lines += consequenceLines(form) }
+    let help = form.isPlanned(first) ? "by the plan below" : first.repairText
+    return lines + form.wrap("repair: \(help)", after: Finding.margin)
+  }
+
+  /// Returns the cause in one line.
+  package func firstLine(_ form: ReportForm) -> String {
+    causes.count == 1
+      ? first.firstLine(form) : first.head(form) + "\(first.problem.title), \(count) times"
+  }
+
+  /// Returns a remark on it, which is indented below that line.
+  package func remark(_ text: String, _ form: ReportForm) -> [String] {
+    form.wrap(text, after: Finding.margin)
   }
 
   /// Text for several findings that differ only in their places.
@@ -35,7 +30,7 @@ extension FindingGroup {
     for text in causes.map(\.place.text) where !text.isEmpty && !places.contains(text) {
       places.append(text)
     }
-    var lines = [first.head(form) + "\(first.problem.title), \(count) times"]
+    var lines = [firstLine(form)]
     let listed = places.prefix(Self.listedPlaceCountMax)
     if !listed.isEmpty {
       let rest = count - causes.count + places.count - listed.count

@@ -3,27 +3,23 @@ package struct ReportForm {
   /// Colors text by its severity; nil means that nothing was found.
   package typealias Paint = (_ text: String, _ severity: Severity?) -> String
 
-  /// Version of the schema of reports in JSON.
+  /// Version of the schema of JSON forms, except that of a verification.
   package static let schemaVersion = 1
 
   /// Columns that explanations are wrapped to; commands and names are never broken.
   package var columnCount: Int
   /// Whether every finding is listed, including those that follow from another one.
   package var listsAll: Bool
-  /// Whether the report has only what is wrong and what to do, without the evidence.
-  package var isBrief = false
   /// Colors text.
   package var paint: Paint
 
-  /// The steps of the plan, which findings do not repeat.
-  package var laterSteps: [RecoveryStep] = []
+  /// Tells whether the plan sees to a finding.
+  package var isPlanned: (Finding) -> Bool = { _ in false }
 
   /// The lines of the plan, if they stand before the last line of the only report.
   package var planLines: [String] = []
-  /// Whether that plan has several options.
-  package var hasChoice = false
-  /// Whether these keep different histories, so that none is recommended.
-  package var hasConflict = false
+  /// What the last line of that report says to do; nil if the plan has no steps.
+  package var next: String?
 
   /// Creates a form; plain text of 100 columns unless told otherwise.
   package init(

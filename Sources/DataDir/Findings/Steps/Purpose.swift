@@ -31,7 +31,7 @@ package enum Purpose: Equatable, Sendable {
   /// Copies a stopped member before steps that have not been tried under its supervisor.
   case copyFirst(caution: String)
   /// Starts it again in the same way.
-  case setFlags, endForce, allowStartWithNewFlags, startPod(name: String), startService
+  case endForce, allowStartWithNewFlags, startPod(name: String), startService
 
   /// Sets the files of a member aside, and allows a start on the empty directory.
   case setEmptyAside, setAside(member: String), allowFirstStart, allowJoining
@@ -44,6 +44,12 @@ package enum Purpose: Equatable, Sendable {
 
   /// Changes the members of a running cluster.
   case removeMember(name: String), replaceMember(name: String), addRemovedMember(name: String)
+  /// Makes a voter of the learner that `member replace` has added.
+  case promoteMember(name: String)
+  /// Brings a source to the host that needs it, and deletes these copies.
+  case copySource(path: String), deleteCopies
+  /// Takes away what would keep a start from working, or would discard the files.
+  case resetStartLimit, removeTombstone
   /// Goes on with an interrupted `member replace`.
   case resumeReplacement
   /// Makes the directory of a member that has none.
@@ -64,7 +70,7 @@ extension Purpose {
   /// Whether it only makes sure that a server does not run, and that its files are safe.
   package var stopsServer: Bool {
     switch self {
-    case .stopPod, .stopService, .waitUntilStopped, .copyFirst: true
+    case .stopPod, .stopService, .waitUntilStopped, .copyFirst, .resetStartLimit: true
     case _: false
     }
   }
@@ -74,6 +80,27 @@ extension Purpose {
 
   /// Whether it starts any member of a plan without a supervisor.
   package var startsByHand: Bool { if case .startNewMember = self { true } else { restartsByHand } }
+
+  /// Whether a person must complete its command, or read the answer.
+  var needsOperator: Bool {
+    switch self {
+    case .planRepair, .verifyAll, .saveDeleted, .leaveDisk, .checkLiveCopy, .saveLiveCopy,
+      .recoverOriginal, .goOnAlone, .resumeReplacement, .startCopy, .findLargeKeys:
+      true
+    case _: false
+    }
+  }
+
+  /// Whether the next step follows also if it fails, as when a member is down or it has run before.
+  package var mayFail: Bool { [.compact, .defragmentCluster, .resetStartLimit].contains(self) }
+
+  /// Whether it needs a cluster that serves.
+  package var freesSpace: Bool {
+    switch self {
+    case .compact, .defragmentCluster, .disarm, .findLargeKeys: true
+    case _: false
+    }
+  }
 
   /// Whether only the command can tell what is lost, so that the step forecasts nothing.
   var tellsLossItself: Bool { [.planRepair, .verifyAll, .goOnAlone, .leaveDisk].contains(self) }
@@ -95,6 +122,9 @@ extension Purpose {
     case _: false
     }
   }
+
+  /// Whether it makes a voter of a member that has joined.
+  package var promotes: Bool { if case .promoteMember = self { true } else { false } }
 
   /// Whether it is `assay member replace`.
   package var replacesMember: Bool {
@@ -158,12 +188,9 @@ extension Purpose {
     case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
     case .stopService: "stops etcd"
     case .waitUntilStopped(_, isStopped: true): "waits until etcd has ended"
-    case .waitUntilStopped(let product, _):
-      "first stop etcd, and \(product.map { "\($0), which" } ?? "whatever") restarts it; this waits for that"
+    case .waitUntilStopped(let product, _): Self.stopText(product)
     case .waitUntilRunning(let product):
       "start \(product) on this member now, in another terminal; this waits until it runs"
-    case .setFlags:
-      "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
     case .endForce: "takes --force-new-cluster away: a start with it removes all other members"
     case .allowStartWithNewFlags: "lets etcd start on the empty directory, with the changed flags"
     case .startPod(let name): "makes the kubelet start \(name)"
@@ -174,8 +201,7 @@ extension Purpose {
       "lets etcd start on the empty directory (if it ever had data, use `assay member replace`)"
     case .allowJoining:
       "lets etcd start here; with its old --initial-cluster-state it may start a new, empty cluster"
-    case .restoreBackup(let revision):
-      "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
+    case .restoreBackup(let revision): Self.backupText(revision)
     case .restoreCopy(let revision): Self.copyText(revision)
     case .restoreMember(let name): "writes \(shown(name)) as a member of the new cluster"
     case .dropAbsentVoters:
@@ -187,14 +213,31 @@ extension Purpose {
       "checks that the running members have all data, then replaces \(shown(name)); its files are kept"
     case .addRemovedMember(let name):
       "only if \(shown(name)) is to join again: adds it as a new member"
-    case .startNewMember(let name):
-      "starts \(shown(name)); if `member replace` has printed another ETCD_INITIAL_CLUSTER, use that"
+    case .startNewMember(let name): Self.newMemberText(name)
+    case .promoteMember(let name):
+      "waits for the learner \(shown(name)), compares its keys, and promotes it"
+    case .copySource(let path): "copies \(shown(path)) to the host that needs it"
+    case .deleteCopies: "deletes that copy"
+    case .resetStartLimit: "makes systemd forget the failed starts, or it may refuse the next one"
+    case .removeTombstone: "keeps the next start from setting the directory aside"
     case .startCopy: Self.startOfCopyText
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns free space to the disk; it fails for a member that is down"
     case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
     case .findLargeKeys(let percent, let disarm): Self.largeKeysText(percent, disarm)
     }
+  }
+
+  private static func stopText(_ product: String?) -> String {
+    "first stop etcd, and \(product.map { "\($0), which" } ?? "whatever") restarts it; this waits for that"
+  }
+
+  private static func backupText(_ revision: Int64) -> String {
+    "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
+  }
+
+  private static func newMemberText(_ name: String) -> String {
+    "starts \(shown(name)); if `member replace` has printed another ETCD_INITIAL_CLUSTER, use that"
   }
 
   private static func largeKeysText(_ percent: Int, _ disarm: String) -> String {

@@ -31,13 +31,28 @@ package struct RecoveryOption: Equatable, Sendable {
     steps.flatMap(\.losses).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 
+  /// Whether `assay recover` can run all its steps.
+  package var isRunnable: Bool {
+    !steps.contains { $0.purpose.needsOperator || $0.hints.contains(where: \.needsOperator) }
+  }
+
+  /// What its steps say about whether to follow it at all, a sentence each.
+  package var cautions: [String] {
+    steps.flatMap(\.hints).compactMap(\.caution).reduce(into: []) {
+      if !$0.contains($1) { $0.append($1) }
+    }
+  }
+
+  /// Its losses for people, each as the object of "loses".
+  package var lossTexts: [String] { losses.condensed.map { $0.clause + $0.keyNote } }
+
   /// Returns what the operator must know to choose it, a sentence or a loss each.
   func remarks(isOneOfSeveral: Bool) -> [String] {
     let fit =
       suitsKubernetes
       ? "Suits Kubernetes: the revision does not go back."
       : "With Kubernetes, restart the API servers afterwards: their caches may have what is lost."
-    return losses.condensed.map { "LOSES " + $0.clause + $0.keyNote }
+    return lossTexts.map { "LOSES " + $0 }
 
       + (isOneOfSeveral ? [fit] : [])
   }
@@ -69,8 +84,7 @@ package struct RecoveryOption: Equatable, Sendable {
         steps[position].lines(
           form,
           label: steps.label(of: position),
-          isLast: position == steps.count - 1,
-          isOfPlan: true
+          isLast: position == steps.count - 1
         )
       }
       let isBlock = positions.count > 1 && !steps[positions.lowerBound].purpose.startsByHand

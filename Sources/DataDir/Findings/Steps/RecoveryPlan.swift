@@ -41,6 +41,11 @@ package struct RecoveryPlan: Equatable, Sendable {
   /// The ways to a serving cluster, of which the operator takes one.
   package var options: [RecoveryOption]
 
+  /// The sentences of the summary about what no step sees to.
+  package var warnings: [String] = []
+  /// Whether the options keep different histories, so that none is recommended.
+  package var isConflict = false
+
   /// Creates a plan.
   package init(_ way: Way, _ summary: String, options: [RecoveryOption] = []) {
     self.way = way
@@ -48,30 +53,8 @@ package struct RecoveryPlan: Equatable, Sendable {
     self.options = options
   }
 
-  /// The steps of the first option that change something; none if a history must be chosen.
-  ///
-  /// They are what findings and comparisons list. Whoever runs these starts and checks etcd.
-  package var steps: [RecoveryStep] {
-    let all = way == .choose || way == .keep ? [] : options.first?.steps ?? []
-    var steps: [RecoveryStep] = []
-    for (position, step) in all.enumerated() where step.purpose != .waitUntilServing {
-      guard step.purpose.restartsByHand else {
-        steps.append(step)
-        continue
-      }
-      if way == .rebuild, let directory = step.directory,
-        all[position...].contains(where: \.purpose.replacesMember)
-      {
-        let wait: ShellCommand = ["assay", "member", "wait", directory, "--running"]
-        steps.append(RecoveryStep(wait, .waitUntilRunning(product: "etcd")).on(directory))
-      } else if let last = steps.lastIndex(where: { !$0.purpose.stopsServer }),
-        !steps[last].hints.contains(.thenStart)
-      {
-        steps[last].hints.insert(.thenStart, at: 0)
-      }
-    }
-    return steps
-  }
+  /// The steps of the first option; none if a history must be chosen.
+  package var steps: [RecoveryStep] { way == .choose ? [] : options.first?.steps ?? [] }
 
   /// Returns what becomes of the data directory at a path.
   package func fate(of directory: String) -> Fate {

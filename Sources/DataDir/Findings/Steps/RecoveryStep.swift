@@ -64,6 +64,19 @@ package struct RecoveryStep: Equatable, Sendable {
     }
   }
 
+  /// A command of another host.
+  package struct Sent: Equatable, Sendable {
+    /// A path such as `ssh://HOST/DIR`.
+    package let path: String
+    /// The command as it is typed on that host.
+    package let command: ShellCommand
+
+    /// Creates it.
+    package init(_ command: ShellCommand, to path: String) {
+      (self.command, self.path) = (command, path)
+    }
+  }
+
   /// The command, with the paths, names and ids of the directory.
   package var command: ShellCommand
   /// What it does.
@@ -76,6 +89,10 @@ package struct RecoveryStep: Equatable, Sendable {
   package var directory: String?
   /// The host of that directory, as its path or the member's peer URL has it; nil if unknown.
   package var host: String?
+  /// The data directory on whose host it runs, if it has no ``directory``; nil for this host.
+  package var runsBeside: String?
+  /// The path whose host runs it, and the command as it is typed there; nil if it runs here.
+  package var sent: Sent?
   /// The flags that a server needs for this start, whatever else starts it.
   package var flags: [String: String] = [:]
 
@@ -98,6 +115,16 @@ package struct RecoveryStep: Equatable, Sendable {
     step.directory = directory
     return step
   }
+
+  /// Returns the step as one that runs on the host of a data directory, and does not change that.
+  package func beside(_ directory: String?) -> RecoveryStep {
+    var step = self
+    step.runsBeside = directory
+    return step
+  }
+
+  /// Whether its command ends with 1 if it succeeds.
+  package var exitsWithOne: Bool { isRepair || purpose == .dropAbsentVoters }
 
   /// Whether the step is `assay repair`.
   package var isRepair: Bool { if case .repair = purpose { true } else { false } }
@@ -130,33 +157,35 @@ extension RecoveryStep {
   /// Returns the purpose as a comment of the shell, and the command.
   ///
   /// A plan lists the losses above all its steps.
-  func lines(_ form: ReportForm, label: String, isLast: Bool, isOfPlan: Bool = false) -> [String] {
-    // A repair that succeeds exits with 1.
-    let exitsWithOne = isRepair || purpose == .dropAbsentVoters
-    // The alarm must be disarmed even if a member is down, or if the block has run before.
-    let mayFail = purpose == .compact || purpose == .defragmentCluster
+  func lines(_ form: ReportForm, label: String, isLast: Bool) -> [String] {
     let onFailure =
-      exitsWithOne ? " || test $? = 1" : mayFail ? " || true" : command.isList ? " || exit" : ""
-    let end = isLast ? "" : onFailure
+      exitsWithOne
+      ? " || test $? = 1" : purpose.mayFail ? " || true" : command.isList ? " || exit" : ""
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
-    let remarks =
-      (isOfPlan ? [] : losses).condensed.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
     return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
-      + remarks.flatMap { form.wrap($0, after: "  # ", then: "  #   ") }
-      + ["  " + (isOfPlan ? pastedText : command.text) + end]
+      + choices.flatMap { form.wrap($0, after: "  # ", then: "  #   ") }
+      + ["  " + pastedText + (isLast ? "" : onFailure)]
   }
 
-  /// Writes the step: `command`, `purpose`, and `loses` if something is lost.
-  package func write(to writer: inout JSONWriter) {
-    writer.beginObject()
-    writer.field("command", command.text)
-    writer.field("purpose", purposeText)
-    writer.field("loses", lossText)
-    writer.endObject()
-  }
 }
 
 extension RecoveryStep.Hint {
+  /// Whether the command is not complete, or no command does all that the step needs.
+  var needsOperator: Bool {
+    switch self {
+    case .replaceEndpoint, .useOwnDirectory, .flagsByHand, .endForceByHand, .needsRoom: true
+    case _: false
+    }
+  }
+
+  /// The hint as a sentence, if it bears on whether to follow the plan at all; otherwise nil.
+  var caution: String? {
+    switch self {
+    case .unlessLogIsElsewhere, .checkOwner, .ifAlone, .orRestore:
+      text.dropFirst(2).prefix(1).uppercased() + text.dropFirst(3)
+    case _: isChoice ? text : nil
+    }
+  }
   /// The hint as it follows the purpose.
   package var text: String {
     switch self {
@@ -228,18 +257,13 @@ package func shellBlock(_ lines: [String], indent: String) -> [String] {
 }
 
 extension [RecoveryStep] {
-  /// Returns the commands under their purposes; several are numbered, and are one block.
-  package func lines(_ form: ReportForm) -> [String] {
-    let lines = indices.flatMap {
-      self[$0].lines(form, label: label(of: $0), isLast: $0 == count - 1)
-    }
-    return count > 1 ? shellBlock(lines, indent: "  ") : lines
-  }
 
   /// Returns the number of one of several steps, and its host if they concern several directories.
   package func label(of position: Int) -> String {
     let number = count > 1 ? "\(position + 1). " : ""
-    guard let directory = self[position].directory,
+    guard
+      let directory = self[position].directory
+        ?? self[position].runsBeside.flatMap({ $0.hasPrefix("ssh://") ? $0 : nil }),
       contains(where: { $0.directory ?? directory != directory })
     else { return number }
     let isSpread = Set(compactMap(\.host)).count > 1 && !directory.hasPrefix("ssh://")
@@ -247,6 +271,4 @@ extension [RecoveryStep] {
     return number + "on the host of \(shown(directory))\(host): "
   }
 
-  /// The first step that does more than stop a server.
-  package var firstAction: RecoveryStep? { first { !$0.purpose.stopsServer } }
 }

@@ -1,0 +1,81 @@
+import DamageRecipes
+import Foundation
+import TestRunning
+import TestSupport
+import Testing
+import ToolDriver
+
+private let three = "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? ."
+
+/// The short report of `assay verify`; `RecoverTests` follows its command with real etcd.
+@Suite(.deadline)
+struct OneScreenTests {
+  @Test func `the report on one member has at most 15 lines, whatever the damage`() throws {
+    let scratch = try Scratch()
+    var commandCount = 0
+    for (position, recipe) in DamageRecipe.all.enumerated() where recipe.subject == .directory {
+      let report = try Tool.assay("verify", try scratch.write(recipe.files(), below: "\(position)"))
+        .output
+      #expect(report.count { $0 == "\n" } <= 15, "\(recipe.name): \(report)")
+      if report.contains("\n  assay recover ") { commandCount += 1 }
+    }
+    #expect(commandCount > 30)
+  }
+
+  @Test func `the printed command accepts a loss only if the report names one`() throws {
+    for (damage, isLossy) in [
+      (zeroMetaPages, false), ("truncate -s 20000 $(ls d/member/wal/*.wal | tail -n 1)", true),
+    ] {
+      let report = try Desk(damage).run("assay verify d").output
+      #expect(report.contains("LOSES") == isLossy, "\(report)")
+      #expect(
+        report.contains("\n  assay recover d\(isLossy ? " --accept-loss" : "")\n"),
+        "\(report)"
+      )
+    }
+  }
+
+  @Test func `a parked manifest is no all-clear, and the plan puts it back`() throws {
+    try requireYAML()
+    let pod =
+      "{kind: Pod, spec: {containers: [{name: etcd, command: [etcd, --data-dir=/in],"
+      + " volumeMounts: [{name: v, mountPath: /in}]}], volumes: [{name: v, hostPath: {path: $PWD/d}}]}}"
+    let desk = try Desk("mkdir -p k/manifests && echo \"\(pod)\" > k/etcd.yaml.stopped")
+    let option = "--deployment $PWD/k/manifests/etcd.yaml"
+    #expect(try desk.run("assay verify \(option)").status == 4)
+    #expect(
+      try desk.run(try desk.steps(option).joined(separator: " && ") + " && assay verify \(option)")
+        .status == 0
+    )
+  }
+
+  @Test func `a member that is marked by a recovery or a replacement is no all-clear`() throws {
+    let notes =
+      #"{"clusterID":1,"oldID":2,"newID":0,"name":"m1","peerURLs":[],"endpoints":[],"isFinished":false}"#
+    for (mark, command) in [
+      ("touch m1/assay-recover-1", "recover m1"),
+      ("echo '\(notes)' > m1/assay-replace.json", "member replace m1"),
+    ] {
+      let run = try Desk("\(three) && \(mark)").run("assay verify m1")
+      #expect(run.status == 4 && run.output.contains("\n  assay \(command)"), "\(run)")
+    }
+  }
+
+  @Test(arguments: [
+    "repair DIR --in-place",
+    "restore backup.db --data-dir DIR --in-place --name a --initial-cluster a=http://a:1",
+  ])
+  func `new files lose the tombstone for which k3s would discard them`(command: String) throws {
+    let directory = "k3s/server/db/etcd"
+    let desk = try Desk(
+      "\(zeroMetaPages) && mkdir -p k3s/server/db && mv d \(directory) && touch \(directory)/tombstone"
+    )
+    #expect(
+      try desk.run("assay verify \(directory)").errors.contains("rm -f \(directory)/tombstone")
+    )
+    let run = try desk.run(
+      "assay \(command.replacing("DIR", with: directory)) >out; ls \(directory)"
+    )
+    #expect(run.output.contains("member.") && !run.output.contains("tombstone"), "\(run)")
+  }
+}
