@@ -54,6 +54,13 @@ extension Difference {
       if let position { losses[position].changes.append(change) } else { rest.append(change) }
     }
 
+    // A row shows that its key was served, which is more than that an entry may have written it.
+    let served = Set(rest.filter { $0.isRow && !isReplaced($0) }.map(\.key))
+    for position in losses.indices
+    where losses[position].kind == .mayBeLost && losses[position].subject.indexes != nil {
+      losses[position].changes.removeAll { served.contains($0.key) }
+    }
+    rest.removeAll { !$0.isRow && served.contains($0.key) }
     var listed = Set(losses.flatMap(\.changes).filter { !isReplaced($0) }.map(\.key))
     losses += Self.losses(of: rest.filter { !isReplaced($0) && listed.insert($0.key).inserted })
     for (bucket, names) in names where !names.isEmpty {

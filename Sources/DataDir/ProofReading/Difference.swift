@@ -25,6 +25,8 @@ package struct Difference {
     package let place: Place
     /// The source.
     package let path: String
+
+    var isRow: Bool { if case .row = place { true } else { false } }
   }
 
   /// The changes of keys, source by source.
