@@ -216,6 +216,14 @@ struct ResolverTests {
     #expect(text == ["/env": lines.map { "ETCD_\($0)\n" }.joined()])
   }
 
+  @Test func `the group discovery-config of a configuration file is taken away, too`() throws {
+    let machine = Machine(["/e.yaml": "name: a\ndata-dir: /x\ndiscovery-config:\n  token: t\n"])
+    #expect(throws: DeploymentError.self) { try machine.changing("/e.yaml") }
+    let changes = try machine.read("/e.yaml").changes(toJoin: "a=http://a:1")
+    let text = try #require(try machine.changing("/e.yaml", changes)["/e.yaml"])
+    #expect(text.contains("a=http://a:1") && !text.contains("token") && !text.contains("discovery"))
+  }
+
   @Test func `only the folder of the kubelet is taken for it`() throws {
     let (text, live) = (pod("    args: [--data-dir=/in]\n"), "/k/manifests/etcd.yaml")
     let stopped = Machine([
