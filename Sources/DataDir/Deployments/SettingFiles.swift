@@ -28,21 +28,33 @@ struct SettingFiles {
   /// Whether a file has one of some words, in whatever encoding the rest of it is.
   func mentions(_ words: [String], in path: String) -> Bool {
     do throws(FileError) {
-      let bytes = try disk.contents(of: path, byteCountMax: YAMLReader.byteCountMax)
-      let text = readableText(path) ?? String(decoding: bytes, as: UTF8.self)
-      return words.contains { text.contains($0) }
+      // Without its zeros, a word in UTF-16 is one in ASCII.
+      let bytes = try disk.contents(of: path, byteCountMax: YAMLReader.byteCountMax).filter {
+        $0 != 0
+      }
+      return words.contains { bytes.firstRange(of: Array($0.utf8)) != nil }
     } catch {
       return false
     }
   }
 
   /// Returns the names in a folder, in order; none if it cannot be listed.
-  func names(in folder: String) -> [String] {
+  ///
+  /// With a file, only those of its size are returned: no other can be a link to it.
+  func names(in folder: String, ofSizeOf file: String? = nil) -> [String] {
     do throws(FileError) {
-      return try disk.list(folder).map(\.name).sorted()
+      let size = try file.map { path throws(FileError) in try disk.status(path).byteCount }
+      return try disk.list(folder).filter { size ?? $0.status.byteCount == $0.status.byteCount }
+        .map(\.name).sorted()
     } catch {
       return []
     }
+  }
+
+  /// Returns those of some folders that exist, without those that a link makes one of the earlier.
+  func distinct(_ folders: [String]) -> [String] {
+    var seen = Set<String>()
+    return folders.filter { realPath($0).map { seen.insert($0).inserted } ?? false }
   }
 
   /// Returns a path without links; nil if nothing can be found there.

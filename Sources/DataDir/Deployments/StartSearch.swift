@@ -66,7 +66,7 @@ struct StartSearch {
   }
 
   /// The units that may run etcd, each with what it hands over; those with errors are left out.
-  fileprivate var units: [(unit: SystemdUnit, start: ServerStart)] {
+  private var units: [(unit: SystemdUnit, start: ServerStart)] {
     SystemdUnit.all(running: ["etcd", "assayd"], host: host, files).compactMap { unit in
       guard case .success(let start) = Result(catching: { try unit.start(files) }) else {
         return nil
@@ -165,8 +165,13 @@ extension Deployment {
       ["manifests/" + name, name + ".stopped", name].map { $0.below("/etc/kubernetes") }
         .first { files.realPath($0) != nil }
     }
+    let candidates = SystemdUnit.all(
+      running: ["etcd", "assayd"] + RancherProduct.allCases.map(\.rawValue),
+      host: host,
+      files
+    )
     let products = try RancherProduct.allCases.map { product in
-      let unit = RancherSettings.units(of: product, host: host, files).first
+      let unit = RancherSettings.units(of: product, among: candidates).first
       let root = try unit.flatMap { try RancherSettings(product, unit: $0, files)["data-dir"] }
       return (root ?? product.usualRoot) + RancherProduct.place + "/config"
     }
@@ -174,18 +179,21 @@ extension Deployment {
       try Deployment($0, host: host, on: disk)
     }
     // A unit with the name of the server runs it, even if its command cannot be followed.
-    let servers = StartSearch(host: host, files: files).units.filter(\.start.hasServer).map(
-      \.unit.name
-    )
-    let units = try SystemdUnit.all(running: ["etcd", "assayd"], host: host, files)
-      .filter { servers.contains($0.name) || ServerStart.isServer($0.name) }.map {
-        try Deployment(
-          $0.paths[0],
-          unit: $0.name.contains("@") ? $0.name : nil,
-          host: host,
-          on: disk
-        )
+    let servers = candidates.filter { unit in
+      if case .success(true) = Result(catching: { try unit.start(files).hasServer }) {
+        true
+      } else {
+        ServerStart.isServer(unit.name)
       }
+    }
+    let units = try servers.map {
+      try Deployment(
+        $0.paths[0],
+        unit: $0.name.contains("@") ? $0.name : nil,
+        host: host,
+        on: disk
+      )
+    }
     return found + units
   }
 }

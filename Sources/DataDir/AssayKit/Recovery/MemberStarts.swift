@@ -29,9 +29,10 @@ struct MemberStarts {
       !result.gaps.missing.contains($0)
     }
     for directory in reports.compactMap(\.parts?.layout.rootPath) + empty {
+      let isNamed = member.isOwnFirst && member.deployment != nil && directory == member.paths[0]
       found.starts[directory] = try start(
         of: directory,
-        searches: searches && !digests.contains(directory)
+        searches: searches && !digests.contains(directory) && !isNamed
       )
     }
     guard let deployment = member.deployment else { return found }

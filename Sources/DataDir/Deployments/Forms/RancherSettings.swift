@@ -41,10 +41,9 @@ struct RancherSettings {
     }.map(files.document)
   }
 
-  /// Returns the units that run a server of a product.
-  static func units(of product: RancherProduct, host: Host, _ files: SettingFiles) -> [SystemdUnit]
-  {
-    SystemdUnit.all(running: [product.rawValue], host: host, files).filter { unit in
+  /// Returns those of some units that run a server of a product.
+  static func units(of product: RancherProduct, among units: [SystemdUnit]) -> [SystemdUnit] {
+    units.filter { unit in
       guard case .success(let words) = Result(catching: { try unit.settings().words }) else {
         return false
       }

@@ -60,8 +60,8 @@ struct SystemdUnit {
     let name = isAlias ? String(real.dropLast(8)) : stem
     (self.name, self.host) = (name, host)
     let folders = host.unitFolders + [main.folder]
-    let aliases = host.unitFolders.flatMap { folder in
-      files.names(in: folder).filter { alias in
+    let aliases = files.distinct(host.unitFolders).flatMap { folder in
+      files.names(in: folder, ofSizeOf: main).filter { alias in
         alias.hasSuffix(".service") && !real.contains("@") && alias != real
           && files.realPath(alias.below(folder))?.fileName == real
       }
@@ -111,7 +111,7 @@ struct SystemdUnit {
 
   /// Returns the services of a host whose commands name a program, each once.
   static func all(running programs: [String], host: Host, _ files: SettingFiles) -> [SystemdUnit] {
-    let entries = host.unitFolders.flatMap { folder in
+    let entries = files.distinct(host.unitFolders).flatMap { folder in
       files.names(in: folder).map { folder + "/" + $0 }
     }
     // An alias is a link to the file of another unit, and a drop-in may be all that an instance has.
