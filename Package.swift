@@ -493,7 +493,7 @@ if Context.environment["ASSAY_OPTIMIZE"] != nil {
   // These have few inner loops, so they are not worth the time to optimize.
   let unoptimized: Set = [
     "AssayKit", "Chaos", "ClientAPIV2", "ClientV3", "Conformance", "DataDirComparison",
-    "DataDriven", "Deployments", "Discovery", "Explaining", "LawCatalog", "LoadGeneration",
+    "DataDriven", "Discovery", "Explaining", "LawCatalog", "LoadGeneration",
     "Monitoring", "Proxying", "RaftInteraction", "ReportDrawing", "ServerProgram", "TestedPrograms",
     "ToolDriver",
   ]

@@ -69,7 +69,9 @@ struct SystemdAnswerTests {
       "/bin/etcd --version": "etcd Version: 3.5.16\n",
     ])
     #expect(
-      try Deployment(Self.unit, host: Deployments.Host(programs: programs), on: files).release
+      try Deployment(Self.unit, host: Deployments.Host(programs: programs), on: files).release(
+        on: files
+      )
         == release
     )
   }

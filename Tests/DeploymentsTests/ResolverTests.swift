@@ -203,7 +203,7 @@ struct ResolverTests {
   func `the release is that of the tag of an image of etcd`(image: String, release: String?) throws
   {
     let machine = Machine(["/p": pod("    image: '\(image)'\n    command: [etcd, --name=a]\n")])
-    #expect(try machine.read("/p").release == release)
+    #expect(try machine.read("/p").release(on: machine.files) == release)
   }
 
   @Test func `discovery is taken away, or the change is refused`() throws {

@@ -66,7 +66,7 @@ extension Assay {
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
     result.plan = recovery.plan
-    member.forecastStart(in: &result)
+    member.forecastStart(in: &result, on: fileSystem)
     return result
   }
 

@@ -3,14 +3,15 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Deployments
+internal import Environment
 internal import Findings
 
 extension DeployedPaths {
   /// Predicts the start with the etcd version of the deployment, and adds that to the report.
   ///
   /// No repair helps against another release, so this comes after the steps have been chosen.
-  func forecastStart(in result: inout Verification) {
-    guard let deployment, let release = deployment.release, isOwnFirst,
+  func forecastStart(in result: inout Verification, on files: any WritableFileSystem) {
+    guard let deployment, let release = deployment.release(on: files), isOwnFirst,
       let report = result.reports.first, report.kind == .dataDir, report.path.hasPrefix(paths[0])
     else { return }
     guard let preflight = TargetRelease(release).flatMap({ Preflight(report, to: $0) }),

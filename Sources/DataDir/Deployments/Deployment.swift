@@ -22,8 +22,7 @@ package struct Deployment: Equatable, Sendable {
   package let unresolved: [String]
   /// The product that runs etcd and writes its flags; nil if there is none.
   package let product: RancherProduct?
-  /// The release that will start, such as `3.5.16` or `3.5`; nil if it is not known.
-  package let release: String?
+
   let host: Host
   let resolution: Resolution
 
@@ -51,11 +50,18 @@ package struct Deployment: Equatable, Sendable {
     flags = all.filter { !$0.value.isUnknown }
     unresolved = all.keys.filter { all[$0]?.isUnknown == true }.sorted()
     product = flags["data-dir"].flatMap { RancherProduct(owning: $0, on: files) }
-    release = StartingRelease.of(resolution, on: self.host, settings)
+
     guard !all.isEmpty || doubt != nil || resolution.supervisor != nil || lackOfSupervisor != nil
     else {
       throw DeploymentError(path, "it has no flag of etcd")
     }
+  }
+
+  /// Returns the release that will start, such as `3.5.16` or `3.5`; nil if it is not known.
+  ///
+  /// It may read the whole program of etcd, and ask that.
+  package func release(on files: any WritableFileSystem) -> String? {
+    StartingRelease.of(resolution, on: host, SettingFiles(disk: files))
   }
 
   /// Returns the value of a flag; nil if it is not set, or empty.

@@ -144,6 +144,13 @@ struct ServedState {
     objections.contains { $0.subject == .unprovenSource(database.path) }
   }
 
+  /// The paths of the bases that nothing ties to the member's entries.
+  var doubtedBases: [String] {
+    proof.objections(to: .link).compactMap {
+      if case .unprovenSource(let path) = $0.subject { path } else { nil }
+    }
+  }
+
   /// Whether a source has rows or entries of another history.
   func isRival(_ source: SourceFacts) -> Bool {
     proof.objections(to: .dissent).contains { $0.path == source.path && $0.kind == .lost }

@@ -1,6 +1,5 @@
 internal import ByteCoding
 internal import DataDirCheck
-internal import Findings
 internal import RepairProof
 internal import SchemaFormat
 
@@ -20,10 +19,9 @@ struct UnservedRows {
     let trusted = sources.filter(result.isTrusted)
     (self.result, databases) = (result, sources.compactMap(\.database))
     trees = trusted.compactMap(\.database).map { ($0, Self.newestRows(of: $0)) }
-    let doubted = result.proof.objections(to: .link).map(\.subject)
     hasForeignBase = sources.filter { !$0.isOwn }.flatMap {
       [$0.path, $0.database?.path ?? $0.path]
-    }.contains { doubted.contains(.unprovenSource($0)) }
+    }.contains(where: result.doubtedBases.contains)
     for write in trusted.compactMap(\.log).ordered(by: { $0.lastIndex < $1.lastIndex }).lazy
       .flatMap(\.writes)
     {

@@ -33,8 +33,10 @@ struct UnservedWrites {
       from: result.firstOpenIndex(of: source)
     )
     let isRival = result.isRival(source)
-    // A row that follows the row of the last put has replaced all earlier writes of its key.
-    let last = source.log?.writes.last { $0.kind == .put && stored[$0.content] != nil }
+    // A row that follows the row of the last put has replaced all earlier writes of its key, unless
+    // both may be of another history.
+    let puts = result.doubtedBases.isEmpty ? source.log?.writes : nil
+    let last = puts?.last { $0.kind == .put && stored[$0.content] != nil }
     let revision =
       last.flatMap { stored[$0.content] }.map { result.proof.rows[$0].sum.main } ?? .max
     return logged.filter { key, index in

@@ -57,6 +57,12 @@ extension ReplayAudit {
       }
     }
     guard let member = try SourceReader(report, on: files, progress: progress) else { return }
+    // Leases, users and alarms decide which writes succeed.
+    if replay.buckets.contains(where: { $0.first != nil }),
+      try backup.mayBeOfOtherBranch(than: member)
+    {
+      return giveUp("its leases, users or alarms differ, and may be from before a restore")
+    }
     do {
       guard let found = try findings(of: member, replay, from: backup) else {
         return giveUp("the WAL lacks some of these entries")

@@ -68,7 +68,19 @@ struct LinkClause {
 
   /// Whether the member's own files are of this history, or the others decide what that is.
   private var isOfMember: Bool {
-    pool.claim.base.source?.isOwn == true || pool.isOfHistory(pool.own) || logs.areOthersEnough
+    (pool.claim.base.source?.isOwn == true || pool.isOfHistory(pool.own)) && !mayBeAbandoned
+      || logs.areOthersEnough
+  }
+
+  /// Whether the member was restored and has no entry left, and the result goes on from before that.
+  ///
+  /// Each revision takes an entry, so only a restore leaves an index behind the revision.
+  private var mayBeAbandoned: Bool {
+    guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database, let index = own.index
+    else { return false }
+    return Int64(clamping: index) < own.revision - 1
+      && Int64(clamping: start.index) >= start.revision - 1
+      && pool.history.rows.last?.sum.main ?? 0 > own.revision
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
