@@ -23,7 +23,7 @@ from .traces import traces_of
 SERVING, EXCUSED, BROKEN = "reach three members that agree", "whole, but for writes without a trace", "break a rule"
 OTHER_LEASES = "earlier, but for leases, as it says"
 COUNTS = [
-    "outages", "from the text", "from the JSON", "with a backup", "with a choice", "with a preparation",
+    "outages", "by the one command", "from the text", "from the JSON", "with a backup", "with a choice", "with a preparation",
     "no plan, and nothing can be read", SERVING, "graded whole", EXCUSED, "graded earlier", OTHER_LEASES,
     "graded unproven", "unproven, and whole", "unproven, and an earlier state", "unproven, and never existed",
     "two honest disks, and no whole option", BROKEN]
@@ -106,7 +106,7 @@ class Recovery:
         self.verdict.situations = operator.situations
         is_quorum_honest = list(self.outage.fates.values()).count(HONEST) >= 2
         facts = {
-            "from the text" if operator.reads_text else "from the JSON": True,
+            "by the one command" if operator.runs_command else "from the text" if operator.reads_text else "from the JSON": True,
             "with a backup": bool(operator.backups),
             "with a choice": len(operator.offers) > 1,
             "with a preparation": len(operator.situations) > 1,

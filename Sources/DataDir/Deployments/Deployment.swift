@@ -112,7 +112,7 @@ package struct Deployment: Equatable, Sendable {
 
   /// The command without which systemd may refuse that start; nil if it needs none.
   package var resetCommand: ShellCommand? {
-    guard case .systemd(let unit) = supervisor, resolution.isFailing else { return nil }
+    guard case .systemd(let unit) = supervisor, resolution.countsStarts else { return nil }
     return ["systemctl", "reset-failed", unit]
   }
 

@@ -146,9 +146,15 @@ struct PlanNotes {
       return (lags ? "Do not start \(unnamed.titles) before they serve. " : "")
         + "Nothing is known of \(unnamed.titles). To replace a member with a new disk, name its empty directory too."
     }
+    let joins =
+      plan.way != .rebuild
+      && plan.options.first?.steps.contains(where: \.purpose.replacesMember) == true
+    let need =
+      joins
+      ? "This needs a quorum of \(unnamed.titles). Without it,"
+      : "There is no quorum without \(unnamed.titles), which may have later writes:"
     return
-      "There is no quorum without \(unnamed.titles), which may have later writes: verify all members "
-      + "together, also as ssh://HOST/DIR. Only if \(they) lost for good, \(alone)"
+      "\(need) verify all members together, also as ssh://HOST/DIR. Only if \(they) lost for good, \(alone)"
       + (Rebuild(survey).preview.map { " " + $0 } ?? "")
   }
 

@@ -150,7 +150,9 @@ struct PlanWriter {
     if !all.isEmpty {
       let known = all[0].losses
       let leftOut = givenUp.isEmpty ? repaired.compactMap(\.repair).first?.otherHistories ?? [] : []
-      all[0].losses += (givenUp + leftOut + reach.losses).filter { !known.contains($0) }
+      // An empty directory discards no file, but the members that go on still lack what is doubted.
+      let unplaced = lost.allSatisfy { $0.site == nil } ? doubts : []
+      all[0].losses += (givenUp + leftOut + reach.losses + unplaced).filter { !known.contains($0) }
     }
     let parts = [
       ("repair", repaired), ("start", going.filter { !$0.isRunning || $0.repair != nil }),
@@ -196,6 +198,7 @@ struct PlanWriter {
     else { return ([], nil) }
     switch plan.verdict {
     case .sound: return ([], plan.proof.map { Grade($0) })
+    case .refused(.wouldDiffer(let loss)): return ([loss], .unproven)
     case .refused(let refusal):
       return ([DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))], .unproven)
     case .repair:

@@ -28,8 +28,10 @@ struct LoadedUnit {
   /// The main process; 0 if the unit does not run.
   var processID: Int { properties["MainPID"]?.first.flatMap { Int($0) } ?? 0 }
 
-  /// Whether it has failed, or waits for its next try, so that systemd counts its starts against it.
-  var isFailing: Bool { ["failed", "activating"].contains(properties["ActiveState"]?.first) }
+  /// Whether it runs or has failed, so that its earlier starts count against its limit.
+  var countsStarts: Bool {
+    ["failed", "activating", "active"].contains(properties["ActiveState"]?.first)
+  }
 
   /// Returns the running units that a stop of a unit stops too, and that its start does not start.
   ///

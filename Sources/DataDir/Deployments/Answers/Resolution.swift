@@ -17,8 +17,8 @@ struct Resolution: Equatable, Sendable {
   /// Why there is no supervisor, if naming a unit does not help.
   var remark: String?
 
-  /// Whether systemd counts failed starts against the unit.
-  var isFailing = false
+  /// Whether systemd counts earlier starts against the unit.
+  var countsStarts = false
   /// The running units that systemd stops together with it.
   var dependents: [String] = []
 

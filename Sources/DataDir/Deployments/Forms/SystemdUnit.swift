@@ -278,8 +278,8 @@ struct SystemdUnit {
     var found = Resolution(try start(files), .systemd(unit: name))
     guard let loaded = LoadedUnit(name, host: host, files) else { return found }
     found.take(try start(files, as: loaded), of: "what systemd has loaded")
-    (found.isFailing, found.dependents) = (
-      loaded.isFailing, LoadedUnit.dependents(of: name, host: host)
+    (found.countsStarts, found.dependents) = (
+      loaded.countsStarts, LoadedUnit.dependents(of: name, host: host)
     )
     try found.compare(withProcess: loaded.processID, on: host, files)
     return found
