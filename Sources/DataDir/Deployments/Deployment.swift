@@ -22,7 +22,6 @@ package struct Deployment: Equatable, Sendable {
   package let unresolved: [String]
   /// The product that runs etcd and writes its flags; nil if there is none.
   package let product: RancherProduct?
-
   let host: Host
   let resolution: Resolution
 
@@ -50,16 +49,15 @@ package struct Deployment: Equatable, Sendable {
     flags = all.filter { !$0.value.isUnknown }
     unresolved = all.keys.filter { all[$0]?.isUnknown == true }.sorted()
     product = flags["data-dir"].flatMap { RancherProduct(owning: $0, on: files) }
-
     guard !all.isEmpty || doubt != nil || resolution.supervisor != nil || lackOfSupervisor != nil
     else {
       throw DeploymentError(path, "it has no flag of etcd")
     }
   }
 
-  /// Returns the release that will start, such as `3.5.16` or `3.5`; nil if it is not known.
+  /// Returns the etcd version that this deployment starts, such as `3.5.16` or `3.5`; nil if unknown.
   ///
-  /// It may read the whole program of etcd, and ask that.
+  /// This can be slow: it may scan the etcd binary, and run `etcd --version`.
   package func release(on files: any WritableFileSystem) -> String? {
     StartingRelease.of(resolution, on: host, SettingFiles(disk: files))
   }

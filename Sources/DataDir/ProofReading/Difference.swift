@@ -144,7 +144,7 @@ struct ServedState {
     objections.contains { $0.subject == .unprovenSource(database.path) }
   }
 
-  /// The paths of the bases that nothing ties to the member's entries.
+  /// The paths of the base databases that are not proven to belong to the member's WAL.
   var doubtedBases: [String] {
     proof.objections(to: .link).compactMap {
       if case .unprovenSource(let path) = $0.subject { path } else { nil }

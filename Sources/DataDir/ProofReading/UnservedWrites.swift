@@ -33,8 +33,8 @@ struct UnservedWrites {
       from: result.firstOpenIndex(of: source)
     )
     let isRival = result.isRival(source)
-    // A row that follows the row of the last put has replaced all earlier writes of its key, unless
-    // both may be of another history.
+    // Find the last put of the WAL that has a row. A key with a higher revision was overwritten
+    // later, so its earlier puts are not lost. This fails if the base may be of another history.
     let puts = result.doubtedBases.isEmpty ? source.log?.writes : nil
     let last = puts?.last { $0.kind == .put && stored[$0.content] != nil }
     let revision =

@@ -57,7 +57,8 @@ extension ReplayAudit {
       }
     }
     guard let member = try SourceReader(report, on: files, progress: progress) else { return }
-    // Leases, users and alarms decide which writes succeed.
+    // A put can be rejected for its lease, its user or an alarm. If the backup has other ones than
+    // the member had, the replay can accept a put that etcd rejected, and then report it as lost.
     if replay.buckets.contains(where: { $0.first != nil }),
       try backup.mayBeOfOtherBranch(than: member)
     {

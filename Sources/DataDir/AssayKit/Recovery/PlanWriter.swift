@@ -150,7 +150,8 @@ struct PlanWriter {
     if !all.isEmpty {
       let known = all[0].losses
       let leftOut = givenUp.isEmpty ? repaired.compactMap(\.repair).first?.otherHistories ?? [] : []
-      // An empty directory discards no file, but the members that go on still lack what is doubted.
+      // These losses belong to the step that replaces a member with files. If all replaced members
+      // are empty, there is no such step, so the first step names them.
       let unplaced = lost.allSatisfy { $0.site == nil } ? doubts : []
       all[0].losses += (givenUp + leftOut + reach.losses + unplaced).filter { !known.contains($0) }
     }

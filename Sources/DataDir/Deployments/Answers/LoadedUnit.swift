@@ -28,7 +28,7 @@ struct LoadedUnit {
   /// The main process; 0 if the unit does not run.
   var processID: Int { properties["MainPID"]?.first.flatMap { Int($0) } ?? 0 }
 
-  /// Whether it runs or has failed, so that its earlier starts count against its limit.
+  /// Whether the unit is running or has failed, so that its recent starts count against `StartLimitBurst`.
   var countsStarts: Bool {
     ["failed", "activating", "active"].contains(properties["ActiveState"]?.first)
   }

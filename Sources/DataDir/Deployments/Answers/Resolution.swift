@@ -17,7 +17,7 @@ struct Resolution: Equatable, Sendable {
   /// Why there is no supervisor, if naming a unit does not help.
   var remark: String?
 
-  /// Whether systemd counts earlier starts against the unit.
+  /// Whether the unit may hit its start limit, unless `systemctl reset-failed` runs first.
   var countsStarts = false
   /// The running units that systemd stops together with it.
   var dependents: [String] = []

@@ -72,9 +72,13 @@ struct LinkClause {
       || logs.areOthersEnough
   }
 
-  /// Whether the member was restored and has no entry left, and the result goes on from before that.
+  /// Whether the result may continue the history that the member left when it was restored.
   ///
-  /// Each revision takes an entry, so only a restore leaves an index behind the revision.
+  /// That is so if the member was restored and has no WAL entries, the base shows no restore, and
+  /// the result has later revisions than the member's database.
+  ///
+  /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or
+  /// a revision bump.
   private var mayBeAbandoned: Bool {
     guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database, let index = own.index
     else { return false }
