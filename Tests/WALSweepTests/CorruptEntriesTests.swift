@@ -38,6 +38,18 @@ struct `corrupt entries in every member` {
     #expect(Sweep.faults(in: Sweep.sample(patterns, count: 20, isSwept: false), outage.check) == [])
   }
 
+  /// Only m3 has the fourth entry, and the three records before it have lost their checksums.
+  @Test func `an entry is kept behind any three kinds of damage`() throws {
+    let outage = try Outage(memberCount: 3, .mixed, .atOnce)
+    let kinds = Harm.allCases.filter { $0 != .mixed }
+    let all = kinds.flatMap { one in kinds.flatMap { two in kinds.map { [one, two, $0] } } }
+    let cases = [[.zeros, .checksum, .checksum]] + Sweep.sample(all, count: 12)
+    let faults = Sweep.faults(in: cases) { harms in
+      try outage.check(0b0111_1000_1100) { $0 >= 8 ? harms[$0 - 8] : .data }
+    }
+    #expect(faults == [])
+  }
+
   private struct Outage {
     let harm: Harm
     let files: Files
@@ -65,10 +77,16 @@ struct `corrupt entries in every member` {
 
     /// Each bit of the pattern tells whether one copy is corrupt.
     func check(_ pattern: Int) throws {
+      try check(pattern) { bit in
+        harm == .mixed ? Harm.allCases[(bit + pattern / 7 + bit * pattern / 5) % 4] : harm
+      }
+    }
+
+    func check(_ pattern: Int, harmOfCopy: (_ bit: Int) -> Harm) throws {
       var damaged = files
       for (bit, frame) in copies.joined().enumerated() where pattern >> bit & 1 == 1 {
         let start = frame.range.lowerBound
-        switch harm == .mixed ? Harm.allCases[(bit + pattern / 7 + bit * pattern / 5) % 4] : harm {
+        switch harmOfCopy(bit) {
         case .data: damaged[frame.path]?[start + 60] ^= 1
         case .length: damaged[frame.path]?[start] ^= 1 << (pattern % 8)
         case .checksum: damaged[frame.path]?[start + 11] ^= 1 << (pattern % 8)

@@ -111,7 +111,6 @@ package struct HashedLog: Sendable {
           let data = bytes.extracting(entry.data ?? 0..<0)
           if skipped?.contains(entry.index) == true { return skip(entry, data, record, &valid) }
           guard entry.isProven(by: record), !unusable.contains(entry.index) else {
-            keepUntested(entry, data, record, behind: holes)
             return leaveOut(entryCount: entry.isHardState(in: record) ? 0 : 1)
           }
           if isAfterDamage, entry.index <= commit { valid.takeDamage() }
@@ -120,7 +119,7 @@ package struct HashedLog: Sendable {
           let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
           valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
           firstWrites.append(allWrites.count)
-          all.append(take(entry, data, record, into: &allWrites))
+          all.append(take(entry, data, record.frameByteCount, into: &allWrites))
         case .state:
           let state = try HardState(decoding: bytes)
           // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
@@ -142,7 +141,8 @@ package struct HashedLog: Sendable {
         }
       } catch { leaveOut(entryCount: 1) }
     }
-    _ = try walk?.forEach(progress: progress) { _, step, window in
+    _ = try walk?.forEach(progress: progress) { segment, step, window in
+      if let record = walk?.untestedRecord(at: step, window, in: segment) { keep(record, holes) }
       read(step, window)
       return true
     }
@@ -178,26 +178,19 @@ package struct HashedLog: Sendable {
   }
 
   /// Keeps a put, a deletion or a transaction, which another WAL may prove.
-  private mutating func keepUntested(
-    _ entry: EntryView,
-    _ data: RawSpan,
-    _ record: DecodedRecord,
-    behind holes: HoleTracker
-  ) {
-    guard record.crcState == .reseeded, entry.type == .normal, entry.index < WALReport.indexBound,
-      let hole = holes.beforeRecord,
-      [4, 5, 6].contains(LoggedWrite.requestField(of: data))
+  private mutating func keep(_ record: WALWalk.UntestedRecord, _ holes: HoleTracker) {
+    let (bytes, crc, starts) = (record.bytes, record.crc, holes.chainStarts)
+    guard !starts.isEmpty,
+      case .success(let entry) = Result(catching: { try EntryView(decoding: bytes.rawSpan) }),
+      entry.type == .normal, entry.index < WALReport.indexBound
     else { return }
+    let data = bytes.rawSpan.extracting(entry.data ?? 0..<0)
+    guard [4, 5, 6].contains(LoggedWrite.requestField(of: data)) else { return }
     var writes: [HashedWrite] = []
-    let found = take(entry, data, record, into: &writes)
-    untested.append(
-      UntestedEntry(
-        found,
-        writes,
-        holeByteCount: hole.byteCount,
-        checksums: (hole.checksum, record.crc)
-      )
-    )
+    let found = take(entry, data, record.frameByteCount, into: &writes)
+    untested += starts.map {
+      UntestedEntry(found, writes, holeByteCount: $0.byteCount, checksums: ($0.checksum, crc))
+    }
   }
 
   private mutating func skip(
@@ -207,7 +200,7 @@ package struct HashedLog: Sendable {
     _ valid: inout ValidEntries
   ) {
     var writes: [HashedWrite] = []
-    _ = take(entry, data, record, into: &writes)
+    _ = take(entry, data, record.frameByteCount, into: &writes)
     skippedWrites += writes
     valid.takeDamage()
   }
@@ -269,13 +262,13 @@ package struct HashedLog: Sendable {
   private mutating func take(
     _ entry: EntryView,
     _ data: RawSpan,
-    _ record: DecodedRecord,
+    _ frameByteCount: Int,
     into writes: inout [HashedWrite]
   )
     -> HashedEntry
   {
     var found = HashedEntry(entry, data)
-    found.frameByteCount = UInt32(record.frameByteCount)
+    found.frameByteCount = UInt32(frameByteCount)
     guard found.isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
     if field == 2, !hasV2Writes {
       hasV2Writes = EntryPayload(forV2Store: entry, data)?.isV2Write == true

@@ -3,28 +3,35 @@ internal import WALFormat
 
 /// Measures the damage in a WAL while it is read, and keeps what lies after the last good records.
 struct HoleTracker {
-  /// The bytes that were skipped directly before the current record, and the checksum before them.
-  private(set) var beforeRecord: (byteCount: Int, checksum: UInt32)?
+  /// A record from which the checksum chain may go on, and the bytes since its end.
+  typealias ChainStart = (checksum: UInt32, byteCount: Int)
+
   private var last = LastHoles()
   private var damage: Damage?
-  private var skippedByteCount = 0
-  private var checksum: UInt32?
+  /// The last record whose checksum was tested, and a later one whose checksum was not.
+  private var (tested, untested) = (ChainStart?.none, ChainStart?.none)
+
+  /// Where the chain of the next record may begin, if a hole lies before it.
+  var chainStarts: [ChainStart] {
+    [tested, untested].compactMap { $0 }.filter { $0.byteCount > 0 }
+  }
 
   /// Takes the next step of the reader, and the index of the last entry before it.
   ///
   /// - Returns: Whether the step has skipped bytes that may hide an entry.
   mutating func take(_ step: DecoderStep, after index: UInt64) -> Bool {
     switch step {
-    case .record(let record):
-      beforeRecord = skippedByteCount > 0 ? checksum.map { (skippedByteCount, $0) } : nil
-      skippedByteCount = 0
-      checksum = record.crc
+    case .record(let record) where record.crcState == .reseeded:
+      tested?.byteCount += record.frameByteCount
+      untested = (record.crc, 0)
+    case .record(let record): (tested, untested) = ((record.crc, 0), nil)
     case .damage(let found): damage = found
     case .skipped(let range):
       guard let damage else { return false }
       if damage.isStray(upTo: range.upperBound) { return false }
       let count = damage.hiddenEntryCount(upTo: range.upperBound)
-      skippedByteCount += range.count
+      tested?.byteCount += range.count
+      untested?.byteCount += range.count
       add(LogHole(byteCount: range.count, entryCount: count), after: index)
       return count != 0
     case .needs, .end: break

@@ -36,7 +36,9 @@ extension LogFacts {
 
     // A stored digest has only hashes, and cannot be read again.
     guard report.origin?.isConnected != false else { return }
-    reader = { try source.forEachEntry(from: $0, $1) }
+    reader = {
+      try source.walk(from: $0)?.forEachEntry(progress: source.progress, withMismatched: true, $1)
+    }
   }
 
   /// Reads a single segment, such as one that etcd has kept as `.broken`.
@@ -49,7 +51,8 @@ extension LogFacts {
     commit = log.committed.last ?? 0
     lastIndex = log.entries.last?.index ?? 0
     reader = { _, body in
-      try WALWalk(files, directory).forEachEntry(progress: SilentProgress(), body)
+      try WALWalk(files, directory)
+        .forEachEntry(progress: SilentProgress(), withMismatched: true, body)
     }
   }
 

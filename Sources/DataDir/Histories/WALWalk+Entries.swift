@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirReading
 package import Environment
 package import EtcdMessages
@@ -7,15 +8,15 @@ internal import WALFormat
 extension WALWalk {
   /// Calls a body with each entry that can be read and its data, also if it was overwritten later.
   ///
-  /// It stops after the first entry at which `isDone` returns true.
+  /// It stops after the first entry at which `isDone` returns true. `withMismatched` adds those whose
+  /// checksum does not follow, for a caller that knows the hashes of the right ones.
   package func forEachEntry(
     progress: any ProgressSink,
+    withMismatched: Bool = false,
     until isDone: () -> Bool = { false },
     _ body: (EntryView, RawSpan) -> Void
   ) throws(FileError) {
-    _ = try forEach(progress: progress) { _, step, window in
-      guard case .record(let record) = step, record.kind == .entry else { return true }
-      let bytes = window.extracting(record.data ?? 0..<0)
+    func take(_ bytes: RawSpan) -> Bool {
       do throws(ProtoError) {
         let entry = try EntryView(decoding: bytes)
         body(entry, bytes.extracting(entry.data ?? 0..<0))
@@ -23,6 +24,15 @@ extension WALWalk {
         return true
       }
       return !isDone()
+    }
+    _ = try forEach(progress: progress) { segment, step, window in
+      if case .record(let record) = step {
+        return record.kind != .entry || take(window.extracting(record.data ?? 0..<0))
+      }
+      guard withMismatched, let bytes = untestedRecord(at: step, window, in: segment)?.bytes else {
+        return true
+      }
+      return take(bytes.rawSpan)
     }
   }
 

@@ -82,7 +82,7 @@ package struct LastHoles: Sendable {
   package init() {}
 }
 
-/// An entry directly after a hole that broke the CRC chain, so its CRC is not verified yet.
+/// An entry after a hole that broke the CRC chain, so its CRC is not verified yet.
 package struct UntestedEntry: Sendable {
   let entry: HashedEntry
   let writes: [HashedWrite]

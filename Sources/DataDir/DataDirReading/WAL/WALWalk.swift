@@ -1,5 +1,6 @@
 internal import ByteCoding
 package import Environment
+internal import EtcdMessages
 package import WALFormat
 
 /// Reads a log record by record, in order, with one checksum chain across all segments.
@@ -21,6 +22,16 @@ package struct WALWalk {
     package var skippedByteCount = 0
     /// Whether the walk reached the end of the last segment.
     package var isComplete = false
+  }
+
+  /// An entry record that is well-formed, and whose checksum is not known to be right.
+  package struct UntestedRecord {
+    /// The encoded entry.
+    package let bytes: [UInt8]
+    /// The checksum that the record has.
+    package let crc: UInt32
+    /// Length of its frame.
+    package let frameByteCount: Int
   }
 
   private let fileSystem: any FileSystem
@@ -67,6 +78,33 @@ package struct WALWalk {
     }
     coverage.isComplete = true
     return coverage
+  }
+
+  /// Returns an entry record whose checksum cannot be tested, or does not follow.
+  ///
+  /// The fault may lie in the records before it, so a copy of those can still prove this one.
+  ///
+  /// - Returns: nil for any other step, and if the record cannot be read again.
+  package func untestedRecord(at step: DecoderStep, _ window: RawSpan, in segment: SegmentFile)
+    -> UntestedRecord?
+  {
+    if case .record(let record) = step, record.kind == .entry, record.crcState == .reseeded {
+      let bytes = window.array(record.data ?? 0..<0)
+      return UntestedRecord(bytes: bytes, crc: record.crc, frameByteCount: record.frameByteCount)
+    }
+    guard case .damage(let damage) = step, case .crcMismatch(.entry, let crc, _) = damage.kind,
+      let end = damage.frameEnd
+    else { return nil }
+    let data = Result { () -> [UInt8] in
+      let frame = try fileSystem.open(segment.path)
+        .bytes(at: damage.offset, byteCount: end - damage.offset)
+      guard frame.count == end - damage.offset else { return [] }
+      let length = FrameHeader(word: frame.rawSpan.littleEndian(at: 0)).recordByteCount
+      let record = Array(frame.dropFirst(FrameHeader.byteCount).prefix(Int(length)))
+      return Array(record[try RecordView(decoding: record.rawSpan).data ?? 0..<0])
+    }
+    guard case .success(let bytes) = data, !bytes.isEmpty else { return nil }
+    return UntestedRecord(bytes: bytes, crc: crc, frameByteCount: end - damage.offset)
   }
 }
 
