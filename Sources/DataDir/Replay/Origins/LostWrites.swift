@@ -72,12 +72,14 @@ struct LostWrites {
   /// The stored users and roles; nil if auth is off or they cannot be trusted.
   private let auth: AuthStore?
   private var alarms: AlarmPeriods
+  private var tokens: StaleTokens
 
   /// Begins without entries.
   init(_ stored: StoredDatabase) {
     self.stored = stored
     authEnd = stored.value(AuthKey.authEnabled.rawValue, in: .auth) ?? [0] == [0] ? 0 : .max
     auth = authEnd == 0 ? nil : Self.auth(of: stored)
+    tokens = StaleTokens(stored: auth?.revision ?? 0)
     let keys = stored.buckets[.alarm, default: []].map(\.key)
     alarms = AlarmPeriods(stored: keys.map { AlarmMember(ifValid: $0) })
   }
@@ -106,6 +108,7 @@ struct LostWrites {
   mutating func take(_ data: RawSpan, index: UInt64, at place: EntryPlace, isWrite: Bool) {
     let isApplied = index <= stored.consistentIndex
     if isWrite { writes.append((index, place)) }
+    tokens.take(data, index: index, isApplied: isApplied)
     if !isApplied {
       LoggedWrite.visit(data) { write in
         switch write {
@@ -160,7 +163,16 @@ struct LostWrites {
   /// - Returns: The changes.
   func ofSmallBuckets(isForced: Bool) -> [LostWrite] {
     guard stored.damage.isEmpty else { return [] }
-    return claims.compactMap { subject, claim in
+    let refused = tokens.unexplained.map { index, request in
+      LostWrite(
+        bucket: .auth,
+        key: AuthKey.authRevision.rawValue.nameBytes,
+        index: index,
+        request: EntryPayload.request(request).textWithoutValues,
+        observed: "auth revision \(tokens.stored), which no entry has reached; etcd will refuse it"
+      )
+    }
+    let lost = claims.compactMap { subject, claim -> LostWrite? in
       if isForced, case .lease = subject, !claim.isThere { return nil }
       guard isAdmitted(claim, about: subject) else { return nil }
       let (bucket, key, noun) = Self.row(of: subject)
@@ -172,7 +184,7 @@ struct LostWrites {
         observed: claim.isThere ? "the \(noun) is still there" : "the \(noun) is missing"
       )
     }
-    .sorted { $0.index < $1.index }
+    return (lost + [refused].compactMap { $0 }).sorted { $0.index < $1.index }
   }
 
   /// Whether neither an alarm nor authentication can have refused a request about keys.
