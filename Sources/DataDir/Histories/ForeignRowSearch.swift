@@ -19,6 +19,8 @@ struct ForeignRowSearch {
   private let mayRefuse: Bool
   /// Whether the database has an alarm that no entry has raised.
   private let hasOldAlarm: Bool
+  /// Whether entries that the WAL lacks may have turned auth on and off, which takes the user `root`.
+  private let mayHaveHadAuth: Bool
   /// Whether the tree has all its rows, and no page of another commit is known.
   private let isWhole: Bool
 
@@ -50,6 +52,8 @@ struct ForeignRowSearch {
         || tie.revision - 1 <= log.writes.partitioningIndex { $0.index > tie.entry }
     }
     mayRefuse = try log.mayRefuse || member.mayRefuse()
+    mayHaveHadAuth =
+      try !log.isFounding && member.pairs(of: .authUsers).pairs[Array(AuthKey.rootName.utf8)] != nil
     hasOldAlarm =
       try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
       && !member.pairs(of: .alarm).pairs.isEmpty
@@ -227,8 +231,8 @@ struct ForeignRowSearch {
     guard !tail.isEmpty else { return [] }
     if tail.count < puts.count {
       let isTied = log.isFounding && log.runs.count == 1 || !ties.isEmpty
-      // The put that reaches the quota is refused before the alarm is logged.
-      return isTied && undoneCount > (mayRefuse ? countMin : 1) ? Array(tail) : []
+      // Auth or a quota can refuse any number of puts.
+      return isTied && !mayRefuse && !mayHaveHadAuth && undoneCount > 1 ? Array(tail) : []
     }
     // The backup that a restore began with has no row of the WAL either.
     guard log.restoreIndex == nil, log.writes.contains(where: { $0.kind == .put }) else {

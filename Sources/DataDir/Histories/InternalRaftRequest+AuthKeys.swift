@@ -1,9 +1,9 @@
-internal import EtcdMessages
-internal import SchemaFormat
+package import EtcdMessages
+package import SchemaFormat
 
 extension InternalRaftRequest.Request {
   /// The keys of the auth buckets that the request changes, apart from the auth revision.
-  var authKeys: [(EtcdBucket, String?)] {
+  package var authKeys: [(EtcdBucket, String?)] {
     switch self {
     case .authEnable, .authDisable: [(.auth, AuthKey.authEnabled.rawValue)]
     case .authUserAdd(let add): [(.authUsers, add.name)]

@@ -72,7 +72,8 @@ struct DissentClause {
       start.rows,
       compaction: isStrict ? 0 : start.compaction
     )
-    if isStrict { puts.mayRefuse = false }
+    // A put that may have been refused may also be missing because the base has another history.
+    if isStrict || !log.isTruncated { puts.mayRefuse = false }
     // A truncated WAL is no evidence against the database beside it.
     puts.isTruncated = log.isTruncated && isOwn
     guard end < start.index, !pool.sharesEntry(pool.claim.base.source?.log),
