@@ -300,6 +300,13 @@ extension DatabaseRecipe {
           )
         }
       },
+      database("element-too-short", .pageLayout, allowing: lostRows.union(["M2"])) {
+        damaged { editor, place in
+          let offset = PageHeader.byteCount + 12
+          let size = editor.page(place.page).rawSpan.littleEndian(at: offset, as: UInt32.self)
+          editor.patch(place.page, at: offset, integer: size - 2)
+        }
+      },
       database("element-count-wild", .pageLayout, allowing: lostRows) {
         damaged { editor, place in editor.patch(place.page, at: 10, integer: UInt16.max) }
       },

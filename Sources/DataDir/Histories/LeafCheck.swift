@@ -22,6 +22,8 @@ struct LeafCheck {
   private var blockByteCount = Int.max
   /// Pages, counted from the first one of the leaf, with an item that is no row.
   private var spoiled: Set<Int> = []
+  /// The offsets of the items that do not end where the next one begins.
+  private var resized: Set<Int> = []
   /// Blocks, counted in the same way, that are known to belong to the leaf.
   private var confirmed: Set<Int> = [0]
 
@@ -48,6 +50,10 @@ struct LeafCheck {
         spoiled.formUnion(pages.dropFirst(pages.count > 1 ? 1 : 0))
       }
     }
+    for case (let one?, let next?) in zip(elements, elements.dropFirst())
+    where one.value.upperBound != next.key.lowerBound {
+      resized.insert(one.key.lowerBound)
+    }
     // The leaf may be empty, or its last element unreadable.
     guard case let last?? = elements.last else { return }
     let (bytes, end, position) = (page.bytes, last.value.upperBound, pages(of: last).upperBound)
@@ -64,9 +70,10 @@ struct LeafCheck {
     }
   }
 
-  /// Whether an item lies in a page that is known to be damaged.
+  /// Whether an item has a wrong size, or lies in a page that is known to be damaged.
   func isSpoiled(_ element: LeafElement) -> Bool {
     !spoiled.isEmpty && pages(of: element).contains(where: spoiled.contains)
+      || !resized.isEmpty && resized.contains(element.key.lowerBound)
   }
 
   /// Whether all blocks of an item are known to belong to the leaf.

@@ -66,14 +66,16 @@ extension LeafScan {
     add(.countTooLow, item: nil, observed: "count \(count)", expected: "\(written)")
   }
 
-  /// Reports B7: a pair begins before the end of the previous one.
-  mutating func overlap(_ start: Int, _ end: Int, item: Int) {
+  /// Reports B7: a pair does not begin where the previous one ends, so a size or a position is wrong.
+  ///
+  /// > Source: formats.md §5; bbolt, `WriteInodeToPage`.
+  mutating func misplace(_ start: Int, _ end: Int, item: Int) {
     result.isDamaged = true
     add(
       .pageLayout,
       item: item,
       observed: "pos: a key at byte \(start)",
-      expected: "a key at byte \(end) or later, after the previous item"
+      expected: "a key at byte \(end), where the previous item ends"
     )
   }
 

@@ -65,14 +65,17 @@ struct LeafScan {
         break
       }
       // Without this check, pairs that overlap could make a small page hold gigabytes.
-      guard element.key.lowerBound >= packedEnd else {
-        overlap(element.key.lowerBound, packedEnd, item: item)
+      guard item == 0 || element.key.lowerBound == packedEnd else {
+        misplace(element.key.lowerBound, packedEnd, item: item)
         break
       }
       packedEnd = element.value.upperBound
       let key = bytes.extracting(element.key)
-      checkOrder(key, bytes.extracting(previous), item: item, ref)
-      previous = element.key
+      // M1 reports a revision in a zeroed overflow page. It is no sign of a page of another commit.
+      if item == 0 || !wants.contains(.rows) || !bytes.isZero(element.key) {
+        checkOrder(key, bytes.extracting(previous), item: item, ref)
+        previous = element.key
+      }
       let end = element.isBucket ? element.key.upperBound : element.value.upperBound
       let crc = take(element, item: item, bytes, hasRowChecksums: hasRowChecksums)
       sum.add(element.key.lowerBound..<end, bytes, crc: crc)
