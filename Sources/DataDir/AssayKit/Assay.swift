@@ -105,6 +105,7 @@ public struct Assay: Sendable {
         ["assay", "recover"] + paths + options.words + hostOptions(for: paths)
       )
       try choice.complete(&result)
+      for position in result.reports.indices { result.reports[position].readings = SharedSlot() }
       return result.redacted(options.redacts ? .on : .off)
     }
   }

@@ -6,7 +6,7 @@ internal import Findings
 internal import SchemaFormat
 
 /// What `verify` has found wrong with a database.
-package struct KnownDamage: Sendable {
+package struct KnownDamage: Equatable, Sendable {
   /// Whether it has an error in its pages or rows.
   package private(set) var isDamaged = false
   /// Whether it was not verified.

@@ -26,7 +26,7 @@ package final class SourceReader: Sendable {
   let fileSystem: any FileSystem
   /// Reads and works on them, possibly in parallel.
   package let runner: any WorkRunner
-  private let progress: any ProgressSink
+  let progress: any ProgressSink
   private let pages: RowPages?
   private let knownRows = Mutex<HashedRows?>(nil)
   private let knownLog = Mutex<HashedLog?>(nil)
@@ -165,19 +165,27 @@ package final class SourceReader: Sendable {
     return try SourceReader(layout, nil, KnownDamage(), fileSystem, runner, progress, isOlder: true)
   }
 
+  private var readings: KnownReadings {
+    report?.readings.value(orElse: KnownReadings.init) ?? KnownReadings()
+  }
+
+  private var leftOut: KnownReadings.LeftOut { KnownReadings.LeftOut(report?.parts?.wal) }
+
   /// Returns the rows.
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func rows() throws -> HashedRows {
     if let rows = knownRows.withLock({ $0 }) { return rows }
     let marks = (compactRevision, finishedCompactRevision)
-    let found = try runner.together {
-      try HashedRows(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
-        try log().writes
+    let found = try readings.rows(with: damage, leftOut) {
+      try runner.together {
+        try HashedRows(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
+          try log().writes
+        }
+      } and: { [self] in
+        // The rows of a damaged database are always compared with the entries.
+        if pages != nil, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
       }
-    } and: { [self] in
-      // The rows of a damaged database are always compared with the entries.
-      if pages != nil, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
     }
     knownRows.withLock { $0 = found }
     return found
@@ -203,7 +211,9 @@ package final class SourceReader: Sendable {
   private func log(_ progress: any ProgressSink) throws(FileError) -> HashedLog {
     try knownLog.withLock { known throws(FileError) in
       if let known { return known }
-      let found = try HashedLog(try walk(), checked: report?.parts?.wal, progress: progress)
+      let found = try readings.log(without: leftOut) { () throws(FileError) in
+        try HashedLog(try walk(), checked: report?.parts?.wal, progress: progress)
+      }
       known = found
       return found
     }

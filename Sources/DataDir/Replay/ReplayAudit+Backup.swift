@@ -56,7 +56,7 @@ extension ReplayAudit {
         return giveUp("the backup's consistent index is off by one")
       }
     }
-    guard let member = try SourceReader(report, on: files, progress: progress) else { return }
+    guard let member = try reader(of: report) else { return }
     // A put can be rejected for its lease, its user or an alarm. If the backup has other ones than
     // the member had, the replay can accept a put that etcd rejected, and then report it as lost.
     if replay.buckets.contains(where: { $0.first != nil }),
@@ -120,7 +120,10 @@ extension ReplayAudit {
       finding.consequence = "this differs from the result of \(backup.text)"
       return finding
     }
-    guard lost.isEmpty, ofBuckets.isEmpty else { return collector.findings + ofBuckets }
+    // A backup that leads to other revisions is no evidence against the member's other buckets.
+    guard lost.isEmpty, ofBuckets.isEmpty || replay.drift != 0 else {
+      return collector.findings + ofBuckets
+    }
     return [
       Finding(
         .outcomesUnknown,

@@ -11,6 +11,7 @@ internal import SchemaFormat
 package struct ReplayAudit<Runner: WorkRunner> {
   private let verifier: Verifier<Runner>
   let replayer: Replayer
+  private let runner: Runner
   private let showsContents: Bool
   let files: any FileSystem
   let progress: any ProgressSink
@@ -30,6 +31,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     progress: any ProgressSink = SilentProgress()
   ) {
     (self.showsContents, self.files, self.progress) = (showsContents, files, progress)
+    self.runner = runner
     verifier = Verifier(files, runner: runner, progress: progress)
     replayer = Replayer(files, runner: runner, progress: progress)
   }
@@ -86,6 +88,11 @@ package struct ReplayAudit<Runner: WorkRunner> {
       part.facts.memberID = whole.report?.facts.memberID
       return try SourceReader(part, on: files, runner: whole.runner, progress: progress)
     }
+  }
+
+  /// Opens the rows and entries of a path that was verified.
+  func reader(of report: TargetReport) throws -> SourceReader? {
+    try SourceReader(report, on: files, runner: runner, progress: progress)
   }
 
   private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {
@@ -170,7 +177,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
         replay.differences.filter { $0.kind == .extra }.compactMap(\.revision?.revision)
       )
     }
-    guard let member = try SourceReader(report, on: files, progress: progress),
+    guard let member = try reader(of: report),
       let found = try Divergence(of: member, known)
     else { return (nil, []) }
     return (found.proof, [found.finding(in: member.layout.database?.name)])
@@ -179,7 +186,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
   /// C2: after a row that an entry of the log has made, all rows are from that log.
   private func findingsOfLaterRows(_ report: TargetReport) throws -> [Finding] {
     guard report.verdict != .errors,
-      let rows = try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+      let rows = try reader(of: report).map(EarlierRestore.init)?
         .rowsAfterLog(),
       rows.count > 1, let first = rows.first
     else { return [] }
@@ -209,7 +216,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
         || (report.findings + replayed).contains(where: {
           $0.severity == .error || $0.problem == .databaseForeign
         }),
-      try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+      try reader(of: report).map(EarlierRestore.init)?
         .isOlderThanRestore(
           lacksWrites: replayed.contains { $0.problem == .writeLost }
         ) == true
@@ -227,7 +234,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     // An entry makes at most one revision, so most restored members need no second look.
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
       let index = backend.consistentIndex, index > start, backend.revision - 1 <= index - start,
-      try SourceReader(report, on: files, progress: progress).map(EarlierRestore.init)?
+      try reader(of: report).map(EarlierRestore.init)?
         .lacksRestoredData() == true
     else { return [] }
     return [
@@ -248,9 +255,9 @@ package struct ReplayAudit<Runner: WorkRunner> {
     guard let backend = report.parts?.backend, let first = backend.newerOrphans.first,
       let wal = report.parts?.wal, !backend.mayHaveRowsOfSender(wal),
       errors.allSatisfy({ $0.problem == .orphanRows }),
-      let reader = try SourceReader(report, on: files, progress: progress)
+      let member = try reader(of: report)
     else { return [] }
-    let rows = try reader.unexplainedRows(on: backend.newerOrphans.map(\.page))
+    let rows = try member.unexplainedRows(on: backend.newerOrphans.map(\.page))
     let index = rows.compactMap(\.index).min()
     guard let last = rows.map(\.revision).max(), errors.isEmpty || index != nil else { return [] }
     let bucket = EtcdBucket.key.rawValue

@@ -125,6 +125,8 @@ package struct TargetReport: Sendable {
   package var summaries: [(layer: Layer, text: String)] = []
   /// Results for the parts; nil if a single segment or snapshot file was checked.
   package var parts: DirectoryParts?
+  /// Its rows and entries, once they are read; a new slot frees their memory.
+  package var readings = SharedSlot()
   /// How each release of etcd would start here; empty if this was not predicted.
   package var start: [StartForecast] = []
   /// The forecast for the release that its deployment starts; nil if that is not known.
