@@ -32,6 +32,16 @@ struct KeptCaseTests {
     }
   }
 
+  /// The database of `a` has the revisions 92 to 95, and no WAL has their entries.
+  @Test(arguments: ["a", "a b", "b a", "a b c", "b a c", "a b --alone"])
+  func `rows beyond every WAL are never part of a whole plan, whichever members are named`(
+    paths: String
+  ) throws {
+    let desk = try Desk("tar -xzf '\(Self.folder)/rows-beyond-the-newest-wal.tar.gz'")
+    let run = try desk.run("assay verify \(paths)")
+    #expect(run.output.contains(" errors") && !run.output.contains("(whole)"), "\(run)")
+  }
+
   @Test(arguments: ["a b", "b a"])
   func `after a power cut, the order of two damaged members changes no key`(members: String) throws
   {

@@ -109,8 +109,10 @@ extension RepairLaws {
         lost =
           try trial.repair { ($0.goesOnAlone, $0.isConsistent) = (true, true) }.map(dropped) ?? lost
       }
+      // Well-formed old pages contradict the entries, and that is no plain damage.
+      choices.tally("old pages cost a write of the chain", if: !lost.isEmpty)
       try choices.hold(
-        lost.isEmpty,
+        lost.isEmpty || files.damages.contains(.losePages),
         "\(lost.map(\.text)) are not as after entry \(chain)"
       )
     }

@@ -87,7 +87,7 @@ struct PlanWriter {
     let option = RecoveryOption(
       "start \(going.titles)",
       !reach.losses.isEmpty
-        ? .unproven : hasQuorum ? try plan(ofNewestIn: going)?.plan.proof.map { Grade($0) } : nil,
+        ? .unproven : try plan(ofNewestIn: going)?.plan.proof.map { Grade($0) },
       steps: start
     )
     return RecoveryPlan(.keep, summary, options: start.isEmpty ? [] : [option])
@@ -128,7 +128,7 @@ struct PlanWriter {
   private func mend() throws -> RecoveryPlan {
     var going = survey.seats.filter(\.goesOn)
     let lost = survey.seats.filter(\.isLost)
-    let (doubts, proof) = try checkNewest(of: &going, discarding: lost)
+    let (doubts, proof) = try checkNewest(of: &going)
     let repaired = going.filter { $0.repair != nil }
     for offer in repaired.compactMap(\.repair) { outage.repairs.take(offer) }
     // Files of another history or cluster could vote, and `member replace` does not take them.
@@ -150,10 +150,7 @@ struct PlanWriter {
     if !all.isEmpty {
       let known = all[0].losses
       let leftOut = givenUp.isEmpty ? repaired.compactMap(\.repair).first?.otherHistories ?? [] : []
-      // These losses belong to the step that replaces a member with files. If all replaced members
-      // are empty, there is no such step, so the first step names them.
-      let unplaced = lost.allSatisfy { $0.site == nil } ? doubts : []
-      all[0].losses += (givenUp + leftOut + reach.losses + unplaced).filter { !known.contains($0) }
+      all[0].losses += (givenUp + leftOut + reach.losses + doubts).filter { !known.contains($0) }
     }
     let parts = [
       ("repair", repaired), ("start", going.filter { !$0.isRunning || $0.repair != nil }),
@@ -167,7 +164,7 @@ struct PlanWriter {
       !isWhole
       ? "see what that loses" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
     let isAlone = survey.seats.count == 1 && outage.comparison == nil
-    let grade = isWhole ? repaired.compactMap(\.repair?.grade).first ?? proof : .unproven
+    let grade = isWhole ? proof ?? repaired.compactMap(\.repair?.grade).first : .unproven
     return RecoveryPlan(
       .mend,
       isAlone ? "" : parts.isEmpty ? "The members run." : "\(title.capitalized): \(end).",
@@ -186,26 +183,22 @@ struct PlanWriter {
       + site.lossOfUnloggedRows
   }
 
-  /// Asks the proof whether the newest member that goes on has all that the discarded files show.
+  /// Asks the proof whether the newest member that goes on has all that the other files show.
   ///
   /// If a repair gives it the rest, that becomes a step.
   ///
   /// - Returns: What the proof doubts, and its grade; nil if it cannot be asked.
-  private func checkNewest(of going: inout [Seat], discarding lost: [Seat]) throws -> (
-    doubts: [DataLoss], grade: Grade?
-  ) {
-    guard survey.situation.quorum == .kept, !lost.isEmpty,
-      let (position, others, plan) = try plan(ofNewestIn: going)
-    else { return ([], nil) }
+  private func checkNewest(of going: inout [Seat]) throws -> (doubts: [DataLoss], grade: Grade?) {
+    guard let (position, others, plan) = try plan(ofNewestIn: going) else { return ([], nil) }
     switch plan.verdict {
     case .sound: return ([], plan.proof.map { Grade($0) })
-    case .refused(.wouldDiffer(let loss)): return ([loss], .unproven)
     case .refused(let refusal):
-      return ([DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))], .unproven)
+      let loss = refusal.loss ?? DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))
+      return ([loss], .unproven)
     case .repair:
-      guard !plan.losesData, let offer = try outage.repairs.offer(plan.report, with: others) else {
-        return (plan.losses, .unproven)
-      }
+      guard !plan.losesData,
+        let offer = try going[position].repair ?? outage.repairs.offer(plan.report, with: others)
+      else { return (plan.losses, .unproven) }
       going[position].condition = .repairable(offer)
       return ([], offer.grade)
     }
@@ -213,8 +206,8 @@ struct PlanWriter {
 
   /// Returns what the planner says of the newest voter that goes on, beside all other files.
   ///
-  /// - Returns: nil if that is repaired anyway, or lies on another host. Also if a member runs: it is
-  ///   ahead of any files, so there `member replace` asks the proof.
+  /// - Returns: nil if the named members are no quorum, or it lies on another host. Also if a member
+  ///   runs: it is ahead of any files, so there `member replace` asks the proof.
   private func plan(ofNewestIn going: [Seat]) throws -> (
     position: Int, others: [TargetReport], plan: RepairPlan
   )? {
@@ -222,19 +215,25 @@ struct PlanWriter {
       going[position].repair?.prospect.lastIndex ?? going[position].site?.parts.wal?.lastValidIndex
         ?? 0
     }
-    guard !going.contains(where: \.isRunning),
+    guard survey.situation.quorum == .kept, !going.contains(where: \.isRunning),
       let newest = going.indices.filter({ going[$0].isVoter }).max(by: {
         lastIndex($0) < lastIndex($1)
       }),
-      going[newest].repair == nil, let site = going[newest].site, site.report.origin == nil
+      let site = going[newest].site, site.report.origin == nil
     else { return nil }
+    // Each repair is proven to reach the rows of its own member, so only other members have more.
+    if let known = going[newest].repair?.plan,
+      survey.seats.allSatisfy({ $0.site == nil || $0.repair != nil })
+    {
+      return (newest, [], known)
+    }
     // The comparison tells of a backup of another history.
     let others = survey.sites.filter { other in
       other.path != site.path && other.report.givesRows
         && (other.root != nil || outage.setting.histories?.conflict(site.path, other.path) != true)
     }.map(\.report)
     let plan = try outage.repairs.plan(site.report, with: others) {
-      ($0.offersConsistent, $0.provesSoundFiles) = (false, true)
+      ($0.offersConsistent, $0.isNewest) = (false, true)
     }
     return plan.map { (newest, others, $0) }
   }

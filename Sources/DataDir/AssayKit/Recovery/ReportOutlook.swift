@@ -8,21 +8,28 @@ internal import Findings
 struct ReportOutlook {
   let report: TargetReport
 
-  /// Returns the report with errors for its warnings, if `repair` would ask for `--accept-loss`.
+  /// Returns the report with errors for its warnings, if `repair` would name a loss.
   ///
   /// - Throws: `FileError` if a file cannot be read a second time.
   func agreeingWithRepair(_ setting: Recovery.Setting) throws -> TargetReport {
     let isOfFiles = { (finding: Finding) in
       finding.isSignOfLoss && [.wal, .bolt, .cross].contains(finding.problem.layer)
     }
-    guard report.kind == .dataDir, report.origin == nil, !report.isRunning, report.needsNoRepair,
-      report.findings.contains(where: isOfFiles),
-      try setting.plan?(
+    // The repair of a torn tail is planned later anyway.
+    let signs = report.findings.filter(isOfFiles).filter {
+      report.needsNoRepair || $0.problem.layer != .wal
+    }
+    guard report.kind == .dataDir, report.origin == nil, !report.isRunning,
+      report.verdict != .errors, !signs.isEmpty,
+      let plan = try setting.plan?(
         report,
         [],
         RepairGoal { ($0.offersConsistent, $0.flags) = (false, setting.goal.flags) }
-      ).losesData == true
+      )
     else { return report }
+    var isLossy = plan.losesData
+    if case .refused(.wouldDiffer(let loss)) = plan.verdict { isLossy = loss.isCertain }
+    guard isLossy else { return report }
     var result = report
     result.revise { if isOfFiles($0) { $0.severity = .error } }
     return result

@@ -102,7 +102,7 @@ struct Restore {
     var whole = option(site)
     // A directory has entries beyond its database, so only the restore finds its revision.
     if site.kind != .dataDir, path(of: site) == site.source, site.report.origin == nil,
-      let proof = try outage.repairs.plan(site.report, with: [], { $0.provesSoundFiles = true })?
+      let proof = try outage.repairs.plan(site.report, with: [], { $0.isNewest = true })?
         .proof
     {
       whole.grade = Grade(proof, mayHaveGoneOn: true)

@@ -24,7 +24,8 @@ struct PlanProver {
     claims = ClaimMaker(
       pool: input.pool,
       open: input.checks.open,
-      isVouchedFor: input.goal.keptHistory == .wal && input.possibleOrigins.count == 1
+      isVouchedFor: input.goal.keptHistory == .wal && input.possibleOrigins.count == 1,
+      isNewest: input.goal.isNewest
     )
   }
 

@@ -133,7 +133,7 @@ struct PlanSearch {
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
     let hasSigns = report.hasSignsOfLoss || !report.digests.isEmpty
-    guard goal.provesSoundFiles || input.isMended || hasSigns || !related.relatives.isEmpty else {
+    guard goal.isNewest || input.isMended || hasSigns || !related.relatives.isEmpty else {
       return plan
     }
     let claim = try prover.claims.claim(of: plan, RepairPromise(report))

@@ -23,8 +23,8 @@ package struct RepairGoal: Sendable {
   package var keepsRevision = false
   /// Whether such a state is looked for as a second result, which takes longer than the plan.
   package var offersConsistent = true
-  /// Whether files that need no repair get a proof, too.
-  package var provesSoundFiles = false
+  /// Whether the others will follow this member, so that it gets a proof even without a repair.
+  package var isNewest = false
   /// Name and peer URLs from the deployment, used if the data directory has none.
   package var member: MemberRecord?
   /// The flags of the server, as far as they are known.

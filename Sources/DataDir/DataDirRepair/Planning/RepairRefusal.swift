@@ -72,6 +72,14 @@ package enum RepairRefusal: Error, Sendable {
   /// Only one of several members would go back to an earlier moment.
   case notAlone
 
+  /// What the member lacks; nil if that is not the reason.
+  package var loss: DataLoss? {
+    switch self {
+    case .undecided(let loss), .wouldDiffer(let loss), .wouldForget(let loss): loss
+    case _: nil
+    }
+  }
+
   /// The reason as a clause.
   package var reason: String {
     switch self {

@@ -21,6 +21,8 @@ struct ClaimMaker {
   let open: (_ path: String) throws -> SourceReader?
   /// Whether the operator names only the backup that the WAL continues, as `--keep wal` says.
   var isVouchedFor = false
+  /// Whether the member's result is that of its whole cluster.
+  var isNewest = false
   /// The member's database before its last commit; nil if that is not proposed.
   var older: SourceReader?
   /// What the member's WAL shows to be wrong in other databases, by their paths.
@@ -33,6 +35,7 @@ struct ClaimMaker {
   /// - Throws: `FileError` or `ReplayError` if a source cannot be read.
   func claim(of plan: RepairPlan, _ promise: RepairPromise) throws -> Claim {
     var claim = Claim(try plan.result(promise))
+    claim.isNewest = isNewest
     let choices = plan.applyChoices
     switch plan.uncompacted ?? plan.database {
     case .file: try describeKeptFile(of: plan, promise, into: &claim)

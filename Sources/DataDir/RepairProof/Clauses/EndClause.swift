@@ -68,9 +68,12 @@ struct EndClause {
   }
 
   private func rows(of source: SourceFacts) -> [Objection] {
-    guard pool.claim.result.isAlone || source.path == pool.own.path, let database = source.database,
-      database.lastRevision > pool.revision
-    else { return [] }
+    let isRequired =
+      pool.claim.result.isAlone || source.path == pool.own.path
+      || pool.claim.isNewest && source.isDirectory
+    guard isRequired, let database = source.database, database.lastRevision > pool.revision else {
+      return []
+    }
     let revisions = [pool.revision + 1...database.lastRevision]
     return [Objection(.lost, .revisions(revisions), of: source.path)]
   }

@@ -75,6 +75,8 @@ package struct Claim {
   package var setsLogAside = false
   /// Whether the database is given up instead.
   package var setsDatabaseAside = false
+  /// Whether no member that goes on has a longer log, so that the result must have the rows of all.
+  package var isNewest = false
   /// The files that are written.
   package var result: RepairResult
   /// The release and the flags with which the entries are applied.
