@@ -112,6 +112,7 @@ struct BackupFolderTests {
     (
       "mkdir backups/big && (cd backups/big && seq 4001 | xargs touch)", "backups/big: not searched"
     ),
+    ("cd backups && seq 4001 | xargs -I{} ln a.db {}.db", "backups: not searched"),
   ])
   func `a subfolder that is not searched never goes with status 0`(line: String, message: String)
     throws

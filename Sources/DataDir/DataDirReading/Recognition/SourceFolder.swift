@@ -31,7 +31,7 @@ package struct SourceFolder {
   ///   - path: The folder.
   ///   - named: The other paths of the command; a data directory among them is not added again.
   ///   - fileSystem: Resolves symbolic links; it is only read.
-  /// - Throws: `FileError` if the folder cannot be listed.
+  /// - Throws: `FileError` if the folder cannot be listed, or has too many names.
   package init?(_ path: String, beside named: [String], on fileSystem: any WritableFileSystem)
     throws(FileError)
   {
@@ -41,6 +41,7 @@ package struct SourceFolder {
     else { return nil }
     let walk = try FolderWalk(path, entersHidden: false, on: fileSystem)
     let top = walk.entries.filter { $0.depth == 0 }
+    guard top.count <= FolderWalk.entryCountMax else { throw Self.tooLarge(path) }
     for entry in top { add(entry) }
     var members = top.filter { $0.status.kind == .directory }.map {
       WALDirectory.join(path, $0.name)
@@ -54,7 +55,9 @@ package struct SourceFolder {
     (member, self.named) = (members.count == 1 ? members[0] : nil, named + members)
     for entry in walk.entries where entry.depth > 0 { add(entry) }
     if paths.isEmpty || isVolume && paths == members { return nil }
-    for (name, obstacle) in walk.skipped where !isNamed(name) { add(name, skippedFor: obstacle) }
+    for (name, obstacle) in walk.skipped where !isNamed(name) {
+      try add(name, skippedFor: obstacle)
+    }
     paths.sort()
   }
 
@@ -117,7 +120,9 @@ package struct SourceFolder {
   }
 
   /// Records a subfolder that was not searched.
-  private mutating func add(_ name: String, skippedFor obstacle: FolderWalk.Obstacle) {
+  private mutating func add(_ name: String, skippedFor obstacle: FolderWalk.Obstacle)
+    throws(FileError)
+  {
     let start = "\(shown(WALDirectory.join(root, name))): not searched, because"
     guard !isVolume else { return otherNames.append(name) }
     switch obstacle {
@@ -127,10 +132,13 @@ package struct SourceFolder {
     case .unreadable(let error): failures.append(error.message)
     case .tooDeep:
       failures.append("\(start) it is more than \(FolderWalk.depthMax) levels deep; name it, too")
-    case .tooLarge:
-      let limit = grouped(FolderWalk.entryCountMax)
-      failures.append("\(start) the subfolders have more than \(limit) names; name smaller ones")
+    case .tooLarge: throw Self.tooLarge(WALDirectory.join(root, name))
     }
+  }
+
+  private static func tooLarge(_ path: String) -> FileError {
+    let reason = "the limit is \(grouped(FolderWalk.entryCountMax)) names; name smaller folders"
+    return .failed(path: path, operation: "not searched", reason: reason)
   }
 
   /// Returns what a file is; nil if it is nothing of etcd's.
