@@ -2,36 +2,42 @@
 ///
 /// > Source: RFC 4648 §4; `encoding/base64`, `StdEncoding`, in Go.
 package enum Base64 {
-  /// The symbols, with those for the values 62 and 63 at the end.
-  private static let letters = Array(
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8
+  /// The symbol for each value.
+  private static let symbols = Array(
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8
   )
 
   /// Encodes bytes, with padding.
   ///
   /// - Complexity: O(*n*)
   package static func encode(_ bytes: [UInt8]) -> String {
-    let text = encode(bytes, lastSymbols: "+/")
-    return text + String(repeating: "=", count: (4 - text.utf8.count % 4) % 4)
+    String(decoding: ascii(of: bytes), as: UTF8.self)
   }
 
   /// Encodes bytes for URLs and tokens: other last symbols, and no padding.
   ///
   /// > Source: RFC 4648 §5; RFC 7515 §2.
-  package static func encodeForURL(_ bytes: [UInt8]) -> String { encode(bytes, lastSymbols: "-_") }
+  package static func encodeForURL(_ bytes: [UInt8]) -> String {
+    String(encode(bytes).filter { $0 != "=" }.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
+  }
 
-  private static func encode(_ bytes: [UInt8], lastSymbols: String) -> String {
-    let symbols = letters + Array(lastSymbols.utf8)
-    var text: [UInt8] = []
-    text.reserveCapacity((bytes.count + 2) / 3 * 4)
-    for start in stride(from: 0, to: bytes.count, by: 3) {
-      let group = bytes[start..<min(start + 3, bytes.count)]
-      let bits = group.reduce(0) { $0 << 8 | UInt32($1) } << UInt32(8 * (3 - group.count))
-      for position in 0...group.count {
-        text.append(symbols[Int(bits >> UInt32(18 - 6 * position) & 63)])
-      }
+  /// Returns the bytes of the text that ``encode(_:)`` returns.
+  static func ascii(of bytes: [UInt8]) -> [UInt8] {
+    let (groupCount, rest) = bytes.count.quotientAndRemainder(dividingBy: 3)
+    var text = [UInt8](repeating: UInt8(ascii: "="), count: (bytes.count + 2) / 3 * 4)
+    let symbols = symbols
+    func symbol(_ position: Int, of bits: Int) -> UInt8 {
+      symbols[bits &>> (18 &- 6 &* position) & 63]
     }
-    return String(decoding: text, as: UTF8.self)
+    for group in 0..<groupCount {
+      let (from, to) = (3 &* group, 4 &* group)
+      let bits = Int(bytes[from]) << 16 | Int(bytes[from &+ 1]) << 8 | Int(bytes[from &+ 2])
+      for position in 0..<4 { text[to &+ position] = symbol(position, of: bits) }
+    }
+    guard rest > 0 else { return text }
+    let bits = bytes.suffix(rest).reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - rest))
+    for position in 0...rest { text[4 * groupCount + position] = symbol(position, of: bits) }
+    return text
   }
 
   /// Decodes the output of ``encodeForURL(_:)``; nil if it is not valid.

@@ -78,6 +78,15 @@ package struct JSONWriter: Sendable {
     quote(text)
   }
 
+  /// Writes a member whose value is bytes in base64, as etcdctl does.
+  package mutating func base64(_ name: String, _ value: [UInt8]) {
+    key(name)
+    beginValue()
+    bytes.append(UInt8(ascii: "\""))
+    bytes.append(contentsOf: Base64.ascii(of: value))
+    bytes.append(UInt8(ascii: "\""))
+  }
+
   /// Writes an integer.
   @_specialize(where Value == UInt64)
   package mutating func number<Value: BinaryInteger>(_ value: Value) { raw(String(value)) }

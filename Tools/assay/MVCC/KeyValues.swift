@@ -87,10 +87,4 @@ extension JSONWriter {
     }
     endObject()
   }
-
-  /// Writes bytes in base64, as etcdctl does.
-  mutating func base64(_ name: String, _ bytes: [UInt8]) {
-    key(name)
-    string(Base64.encode(bytes))
-  }
 }
