@@ -1,5 +1,6 @@
 """Directories of several shapes at one and ten times their size, for Tools/bench growth."""
 
+import base64
 import glob
 import http.client
 import json
@@ -95,14 +96,30 @@ def objects(client: Client, scale: int) -> None:
             client.call("kv/compaction", revision=revision, physical=True)
 
 
-def control_plane(client: Client, scale: int) -> None:
-    """120,000 objects of 0.5 to 6 kB, then one compare-and-put for each entry, and compactions."""
+def field(number: int, content: bytes) -> bytes:
+    """A field of protobuf with fewer than 16,384 bytes."""
+    length = len(content)
+    return bytes([number << 3 | 2] + ([length] if length < 128 else [length & 127 | 128, length >> 7])) + content
+
+
+def config_map(namespace: str, name: str, text: str) -> str:
+    """A ConfigMap as an API server stores it, in base64."""
+    created = field(8, b"\x08\x80\xe2\xcf\xaa\x06")
+    metadata = field(1, name.encode()) + field(3, namespace.encode()) + created
+    raw = field(1, metadata) + field(2, field(1, b"text") + field(2, text.encode()))
+    kind = field(1, b"v1") + field(2, b"ConfigMap")
+    return base64.b64encode(b"k8s\0" + field(1, kind) + field(2, raw) + field(3, b"") + field(4, b"")).decode()
+
+
+def config_maps(client: Client, scale: int) -> None:
+    """12,000 objects of 0.5 to 6 kB for each unit, then one compare-and-put for each entry, and compactions."""
     chance = random.Random(1)
-    keys = [encoded(f"/registry/pods/n{n // 100}/p{n}") for n in range(120_000 * scale)]
+    places = {encoded(f"/registry/configmaps/n{n // 100}/c{n}"): (f"n{n // 100}", f"c{n}") for n in range(12_000 * scale)}
+    keys = list(places)
     revisions: dict[str, int] = {}
 
     def write(names: list[str], compare: list[dict[str, object]]) -> int:
-        values = [encoded(chance.randbytes(chance.randrange(250, 3_000)).hex()) for _ in names]
+        values = [config_map(*places[key], chance.randbytes(chance.randrange(250, 3_000)).hex()) for key in names]
         puts = [{"request_put": {"key": key, "value": value}} for key, value in zip(names, values, strict=True)]
         revision = int(client.call("kv/txn", compare=compare, success=puts)["header"]["revision"])
         revisions.update(dict.fromkeys(names, revision))
@@ -110,10 +127,10 @@ def control_plane(client: Client, scale: int) -> None:
 
     for start in range(0, len(keys), 100):
         before = write(keys[start : start + 100], [])
-    for turn in range(1, 90_000 * scale):
+    for turn in range(1, 9_000 * scale):
         key = chance.choice(keys)
         revision = write([key], [{"key": key, "target": "MOD", "mod_revision": revisions[key]}])
-        if turn % 20_000 == 0:
+        if turn % (2_000 * scale) == 0:
             client.call("kv/compaction", revision=before, physical=True)
             before = revision
 
@@ -131,7 +148,7 @@ def directory(shape: Callable[[Client, int], None], scale: int) -> str:
         shutil.rmtree(data + ".new", ignore_errors=True)
         flags = ["--unsafe-no-fsync", "--max-wals=0", f"--quota-backend-bytes={16 << 30}"]
         # A log may be purged only up to a snapshot.
-        flags += ["--snapshot-count=5000"] if shape in (objects, control_plane) else []
+        flags += ["--snapshot-count=5000"] if shape in (objects, config_maps) else []
         server = Server("3.5.1", data + ".new", 24600, options=flags)
         server.start()
         shape(Client(server.client), scale)
@@ -139,7 +156,7 @@ def directory(shape: Callable[[Client, int], None], scale: int) -> str:
         server.process.terminate()
         server.process.wait()
         # etcd keeps five segments, but purges only every 30 seconds.
-        for segment in sorted(glob.glob(data + ".new/member/wal/*.wal"))[:-5] if shape is control_plane else []:
+        for segment in sorted(glob.glob(data + ".new/member/wal/*.wal"))[:-5] if shape is config_maps else []:
             os.remove(segment)
         os.rename(data + ".new", data)
     return data
