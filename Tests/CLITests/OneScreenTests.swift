@@ -35,6 +35,13 @@ struct OneScreenTests {
     }
   }
 
+  @Test func `the replacement of a member names the others whose quorum it needs`() throws {
+    let wal = "$(ls m1/member/wal/*.wal | tail -n 1)"
+    let run = try Desk("\(three) && truncate -s 3000 \(wal)").run("assay verify m1")
+    let report = run.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    #expect(report.contains("Plan: replace m1 This needs a quorum of m2 and m3."), "\(run)")
+  }
+
   @Test func `a parked manifest is no all-clear, and the plan puts it back`() throws {
     try requireYAML()
     let pod =

@@ -120,6 +120,21 @@ struct RecoverTests {
     try expectRecovery(by: line)
   }
 
+  @Test func `a member without a leader is no all-clear, and one with a leader is`() throws {
+    try cluster.succeed("assay verify m1 && stop m3 && ctl m1 put k1 v || ctl m1 put k1 v")
+    try cluster.succeed("assay verify m1 && stop m2")
+    try cluster.succeed(
+      "until ctl m1 endpoint status 2>&1 | grep -q 'no leader'; do sleep 0.2; done"
+    )
+    for line in ["assay verify m1", "assay recover m1 --yes"] {
+      let run = try cluster.run(line)
+      #expect(run.status == 4 && run.output.contains("m1 has no leader"), "\(run)")
+    }
+    let run = try cluster.run(try command(for: "m1 --alone") + " --yes")
+    try #require(run.status == 1, "\(run)")
+    try cluster.succeed("ctl m1 put k1 v && assay verify m1")
+  }
+
   @Test func `nothing is stopped if a host lacks a program`() throws {
     try cluster.succeed(
       "ctl m1 snapshot save backup.db && mkdir few && ln -s \"$ASSAY\" /bin/sh few"

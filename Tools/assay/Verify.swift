@@ -101,11 +101,12 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
   (options.replays, options.redacts) = (!arguments.has(noReplay), output.redaction == .on)
   options.areOthersLost = arguments.has(.othersLost)
-  let result = try nightly.verify(
+  var result = try nightly.verify(
     arguments.all(.verifiedPaths),
     options,
     page: arguments.text(html)
   )
+  result.checkLeaders(LeaderCheck(output: output).lacksLeader)
   for remark in (arguments.has(.quiet) ? [] : result.notes) + result.remarks {
     output.remark("assay verify: \(remark)")
   }

@@ -77,10 +77,12 @@ extension Assay {
     _ result: inout Verification,
     _ setting: inout Recovery.Setting
   ) throws {
-    // A member that runs without a finding needs no step, and its check may run each minute.
+    // A lone member that runs without a finding needs no step, and its check may run each minute.
     let isWell =
       member.paths.count == 1 && !options.areOthersLost
-      && result.reports.first.map { $0.isRunning && $0.findings.isEmpty } == true
+      && result.reports.first.map {
+        $0.isRunning && $0.findings.isEmpty && $0.parts?.needsOthers != true
+      } == true
     setting.supervision = try MemberStarts(assay: self, member: member).supervision(
       of: result,
       searches: !isWell

@@ -131,6 +131,18 @@ extension Verification {
   /// The files with which `assay recover` has marked the data directories.
   package var recoveryMarks: [String] { work.marks }
 
+  /// Takes the all-clear back if a running member has no leader, which no file shows.
+  ///
+  /// - Parameter lacksLeader: Asks a member. It is not called if the report has an error or a plan.
+  package mutating func checkLeaders(_ lacksLeader: (RunningServer) -> Bool) {
+    guard isSound, plan.options.isEmpty else { return }
+    work.leaderless = work.running.filter(lacksLeader).map(\.path)
+    guard !work.leaderless.isEmpty else { return }
+    plan.summary =
+      "Start the other members, and check that they reach each other. If they do not start, verify "
+      + "all members together; if they are lost for good, add --alone."
+  }
+
   /// Whether a path could not be read that is no empty data directory, so that it may have more data.
   package var hasUnreadPath: Bool { failures.count > Set(gaps.empty + gaps.setAside).count }
 

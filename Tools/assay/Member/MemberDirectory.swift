@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
@@ -8,23 +9,6 @@ internal import SystemIO
 
 /// The files of a member that is being replaced.
 struct MemberDirectory {
-  /// What a replacement must still know after the old files are set aside.
-  struct Journal: Equatable {
-    var clusterID: UInt64
-    /// The id that is removed; 0 if the cluster had removed it before.
-    var oldID: UInt64
-    /// The id that was added; 0 until then.
-    var newID: UInt64 = 0
-    var name: String
-    var peerURLs: [String]
-    /// Whether the member was a learner, and stays one.
-    var isLearner: Bool
-    /// Client URLs of the other members.
-    var endpoints: [String]
-    /// Whether the run came to its end; until then, a further run does not begin anew.
-    var isFinished = false
-  }
-
   /// The data directory.
   let root: String
   /// The directory of `--wal-dir`; nil if the log is in the data directory.
@@ -34,8 +18,8 @@ struct MemberDirectory {
 
   /// The database, or the empty directory in its place that keeps etcd from starting.
   var database: String { root + "/member/snap/db" }
-  /// The file that has the journal.
-  var journalPath: String { root + "/" + DataDirLayout.replacementNotesName }
+  /// The file with the notes of the replacement.
+  var notes: NotesFile<ReplacementNotes> { ReplacementNotes.file(in: root, on: files) }
 
   /// Returns where the parts are; nil if the directory has no member.
   func layout() throws -> DataDirLayout? {
@@ -95,48 +79,5 @@ struct MemberDirectory {
   func allowStart() throws {
     try files.remove(database)
     try files.syncDirectory(database.parentDirectory)
-  }
-
-  /// Returns the journal of an earlier run; nil if there is none.
-  func journal() throws -> Journal? {
-    guard try files.exists(journalPath) else { return nil }
-    let bytes = try files.contents(of: journalPath, byteCountMax: 1 << 20)
-    guard case .success(let json) = Result(catching: { try JSONValue(parsing: bytes.rawSpan) }),
-      let cluster = json["clusterID"]?.uint64Value, let old = json["oldID"]?.uint64Value,
-      let new = json["newID"]?.uint64Value, let name = json["name"]?.stringValue,
-      let peers = json["peerURLs"]?.arrayValue, let endpoints = json["endpoints"]?.arrayValue
-    else { throw UnreadableInput("\(shown(journalPath)): damaged; remove it to begin anew") }
-    return Journal(
-      clusterID: cluster,
-      oldID: old,
-      newID: new,
-      name: name,
-      peerURLs: peers.compactMap(\.stringValue),
-      isLearner: json["isLearner"] == .bool(true),
-      endpoints: endpoints.compactMap(\.stringValue),
-      // Earlier releases did not note it.
-      isFinished: json["isFinished"] != .bool(false)
-    )
-  }
-
-  /// Removes the journal, if there is one.
-  func removeJournal() throws {
-    if try files.exists(journalPath) { try files.remove(journalPath) }
-  }
-
-  /// Replaces the journal atomically and durably.
-  func write(_ journal: Journal) throws {
-    var writer = JSONWriter()
-    writer.beginObject()
-    writer.field("clusterID", journal.clusterID)
-    writer.field("oldID", journal.oldID)
-    writer.field("newID", journal.newID)
-    writer.field("name", journal.name)
-    writer.strings("peerURLs", journal.peerURLs)
-    writer.field("isLearner", journal.isLearner)
-    writer.strings("endpoints", journal.endpoints)
-    writer.field("isFinished", journal.isFinished)
-    writer.endObject()
-    try files.replaceNotes(at: journalPath, by: writer.bytes)
   }
 }

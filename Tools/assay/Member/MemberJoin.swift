@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import ClientEngine
 internal import DataDirReading
@@ -18,8 +19,8 @@ final class MemberJoin {
   private var service: MemberService { replacement.service }
   private var host: any MemberHost { replacement.host }
   private var request: Replacement.Request { replacement.request }
-  private var journal: MemberDirectory.Journal { replacement.journal }
-  private var name: String { shown(journal.name) }
+  private var notes: ReplacementNotes { replacement.notes }
+  private var name: String { shown(notes.name) }
 
   init(_ replacement: Replacement) { self.replacement = replacement }
 
@@ -33,7 +34,7 @@ final class MemberJoin {
       try service.stop()
       try setAside()
     }
-    try directory.write(journal)
+    try directory.notes.write(notes)
     try changeFlags()
     if request.startsServer {
       try start()
@@ -41,8 +42,8 @@ final class MemberJoin {
     } else if try !leaveStart() {
       return
     }
-    replacement.journal.isFinished = true
-    try directory.write(journal)
+    replacement.notes.isFinished = true
+    try directory.notes.write(notes)
   }
 
   private func repeating<Value>(_ step: () throws -> Value) throws -> Value {
@@ -76,19 +77,19 @@ final class MemberJoin {
   private func addNew() throws {
     let new = try repeating {
       let members = try cluster.members()
-      if let added = members.first(where: { Set($0.peerURLs) == Set(journal.peerURLs) }) {
+      if let added = members.first(where: { Set($0.peerURLs) == Set(notes.peerURLs) }) {
         // Under the old id, an empty member would forget its votes and its acknowledged entries.
-        guard added.id != journal.oldID, added.name.isEmpty else {
+        guard added.id != notes.oldID, added.name.isEmpty else {
           throw Refusal(reason: "\(added.title) has the peer URL of this member", isTemporary: true)
         }
         return added
       }
       // etcd takes one learner at a time. A voter is safe too if the others are a quorum without it.
       let isLearner =
-        journal.isLearner || !members.contains(where: \.isLearner)
+        notes.isLearner || !members.contains(where: \.isLearner)
         || replacement.otherVoters(members).count == 1
       let addition = MemberAddRequest.with {
-        ($0.peerURLs, $0.isLearner) = (journal.peerURLs, isLearner)
+        ($0.peerURLs, $0.isLearner) = (notes.peerURLs, isLearner)
       }
       let answer = try cluster.call(addition, at: cluster.endpoints[0])
       guard let added = answer.member else {
@@ -96,14 +97,14 @@ final class MemberJoin {
       }
       return added
     }
-    replacement.journal.newID = new.id
+    replacement.notes.newID = new.id
     host.tell("added \(name) as a \(new.isLearner ? "learner" : "voter"), \(hexadecimal(new.id))")
   }
 
   /// Returns the new member and all members.
   private func currentMembers() throws -> (new: ClusterMember, all: [ClusterMember]) {
     let members = try cluster.members()
-    guard let new = members.first(where: { $0.id == journal.newID }) else {
+    guard let new = members.first(where: { $0.id == notes.newID }) else {
       throw Refusal(reason: "the new member has been removed from the cluster")
     }
     return (new, members)
@@ -131,7 +132,7 @@ final class MemberJoin {
   /// Says how to start etcd; returns whether nothing is left for a further run.
   private func leaveStart() throws -> Bool {
     let (new, members) = try repeating(currentMembers)
-    let needsPromotion = new.isLearner && !journal.isLearner
+    let needsPromotion = new.isLearner && !notes.isLearner
     // The operator has allowed the start, so the learner runs, or is about to.
     if needsPromotion, replacement.isAdded, try !directory.isSetAside() {
       try promote()
@@ -169,7 +170,7 @@ final class MemberJoin {
   /// Waits for the new member, and makes it a voter only if it has the keys of the others.
   private func promote() throws {
     let new = try compare()
-    if new.member.isLearner, !journal.isLearner {
+    if new.member.isLearner, !notes.isLearner {
       try repeating {
         guard try currentMembers().new.isLearner else { return }
         // Most releases forward a promotion to the leader without the caller's identity.
@@ -180,7 +181,7 @@ final class MemberJoin {
       }
     }
     host.tell(
-      journal.isLearner ? "\(name) runs, and stays a learner" : "\(name) runs, and is a voter"
+      notes.isLearner ? "\(name) runs, and stays a learner" : "\(name) runs, and is a voter"
     )
     for alarm in new.status.errors {
       host.remark("etcd still reports: \(shown(alarm)); `etcdctl alarm disarm` ends an alarm")
@@ -226,12 +227,12 @@ final class MemberJoin {
   }
 
   /// How to give up on the new member.
-  private var anew: String { "To replace it once more, remove \(shown(directory.journalPath))" }
+  private var anew: String { "To replace it once more, remove \(shown(directory.notes.path))" }
 
   private func findNew() throws -> RunningMember {
     var new = try currentMembers().new
     let hasRun = !new.name.isEmpty
-    new.name = journal.name
+    new.name = notes.name
     try requireNoOtherCluster()
     switch try replacement.find(new) {
     case .success(let found): return found
@@ -254,7 +255,7 @@ final class MemberJoin {
   private func requireNoOtherCluster() throws {
     guard let url = service.deployment?.clientURLs?.first,
       case .success(let status) = try cluster.status(at: url, as: .token(nil)),
-      let id = status.header?.clusterID, id != journal.clusterID
+      let id = status.header?.clusterID, id != notes.clusterID
     else { return }
     try service.stop()
     throw Refusal(

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import ClientEngine
 internal import DataDirReading
@@ -29,11 +30,11 @@ struct MemberRemoval {
     do {
       try service.stop()
       let old = try prove()
-      try directory.write(replacement.journal)
+      try directory.notes.write(replacement.notes)
       isAsked = true
       if let old { try remove(old) }
     } catch {
-      let done = try undo(wasStarted: wasStarted, hasJournal: isAsked)
+      let done = try undo(wasStarted: wasStarted, hasNotes: isAsked)
       guard let refusal = error as? Refusal else {
         host.remark(done)
         throw error
@@ -45,7 +46,7 @@ struct MemberRemoval {
   /// Returns the member that may go; nil if the cluster has removed it before.
   private func prove() throws -> ClusterMember? {
     let old = try Refusal.repeating(seconds: replacement.request.proofSeconds, on: host) {
-      let old = try cluster.members().first { $0.id == replacement.journal.oldID }
+      let old = try cluster.members().first { $0.id == replacement.notes.oldID }
       if let old, case .success(let found) = try replacement.find(old) {
         throw Refusal(
           reason: "\(old.title) still answers at \(shown(found.url)), so it runs on other files "
@@ -78,7 +79,7 @@ struct MemberRemoval {
   }
 
   /// Takes back what was prepared; returns a sentence on how the member is left.
-  private func undo(wasStarted: Bool, hasJournal: Bool) throws -> String {
+  private func undo(wasStarted: Bool, hasNotes: Bool) throws -> String {
     var done = "Its files and flags are unchanged"
     do {
       if wasStarted, try service.start() {
@@ -89,7 +90,7 @@ struct MemberRemoval {
     } catch let refusal as Refusal {
       done += ", but etcd is NOT started again: \(refusal.reason)"
     }
-    if hasJournal { try directory.removeJournal() }
+    if hasNotes { try directory.notes.remove() }
     return done
   }
 }

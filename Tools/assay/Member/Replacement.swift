@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Deployments
@@ -8,7 +9,7 @@ internal import WALFormat
 
 /// The replacement of one member: which member it is, whether it may go, and how far an earlier run came.
 ///
-/// A run trusts the journal only for names and ids. What is left to do follows from the member list
+/// A run trusts the notes only for names and ids. What is left to do follows from the member list
 /// and the directory, so a run may be killed between any two steps.
 ///
 /// ``MemberRemoval`` and ``MemberJoin`` take the steps.
@@ -41,12 +42,12 @@ final class Replacement {
   let host: any MemberHost
   let service: MemberService
   /// The member and its ids.
-  var journal: MemberDirectory.Journal
+  var notes: ReplacementNotes
   /// Whether an earlier run has added the new member.
   private(set) var isAdded = false
   private let old: OldMember
   /// Compares the files with the cluster.
-  private lazy var losses = LossCheck(name: journal.name, cluster, request)
+  private lazy var losses = LossCheck(name: notes.name, cluster, request)
   /// Whether the cluster lacks the member of the files, and no earlier run has removed it.
   private let wasDropped: Bool
   /// Whether `--force-new-cluster` may have done that.
@@ -63,7 +64,7 @@ final class Replacement {
     (self.directory, self.request, self.host) = (directory, request, host)
     service = MemberService(deployment, directory, seconds: request.waitSeconds, on: host)
     let old = try OldMember(directory, progress: host.progress)
-    let earlier = try directory.journal()
+    let earlier = try directory.notes.read()
     let peers = old.others.compactMap(\.peerURLs?.first) + (deployment?.otherPeerURLs ?? [])
     let known =
       (earlier?.endpoints ?? []) + old.others.flatMap(\.clientURLs)
@@ -71,7 +72,7 @@ final class Replacement {
     guard !(request.endpoints + known).isEmpty else {
       throw UsageError("no client URL of another member is known; give --endpoints")
     }
-    // The id in a journal outlives a later restore, so it counts only while the files have none.
+    // The id in the notes outlives a later restore, so it counts only while the files have none.
     let cluster = RunningCluster(
       id: old.ids?.clusterID ?? earlier?.clusterID,
       endpoints: request.endpoints.isEmpty ? known : request.endpoints,
@@ -109,29 +110,27 @@ final class Replacement {
           + (name == nil ? "--name" : "--peer-urls") + " or --deployment"
       )
     }
-    journal = MemberDirectory.Journal(
-      clusterID: cluster.id ?? 0,
-      oldID: seat?.id ?? 0,
-      name: name,
-      peerURLs: peerURLs,
-      isLearner: seat?.isLearner ?? earlier?.isLearner ?? old.owner?.isLearner ?? false,
-      endpoints: members.filter { $0.id != seat?.id }.flatMap(\.clientURLs)
-    )
+    notes = ReplacementNotes {
+      ($0.clusterID, $0.oldID) = (cluster.id ?? 0, seat?.id ?? 0)
+      ($0.name, $0.peerURLs) = (name, peerURLs)
+      $0.isLearner = seat?.isLearner ?? earlier?.isLearner ?? old.owner?.isLearner ?? false
+      $0.endpoints = members.filter { $0.id != seat?.id }.flatMap(\.clientURLs)
+    }
     if let seat, let earlier, earlier.clusterID == cluster.id { try resume(earlier, at: seat) }
   }
 
   /// Finds out how far an earlier run came.
-  private func resume(_ earlier: MemberDirectory.Journal, at seat: ClusterMember) throws {
-    // The answer to the addition can have been lost, and the journal then lacks the new id.
+  private func resume(_ earlier: ReplacementNotes, at seat: ClusterMember) throws {
+    // The answer to the addition can have been lost, and the notes then lack the new id.
     let isUnnoted = try seat.id != earlier.oldID && seat.name.isEmpty && directory.isSetAside()
     isAdded = seat.id == earlier.newID || isUnnoted
     if isAdded {
-      (journal.oldID, journal.newID) = (earlier.oldID, seat.id)
-      journal.isFinished = earlier.isFinished && !isUnnoted
+      (notes.oldID, notes.newID) = (earlier.oldID, seat.id)
+      notes.isFinished = earlier.isFinished && !isUnnoted
     }
     // A learner may have been promoted since.
     if isAdded || seat.id == earlier.oldID {
-      journal.isLearner = earlier.isLearner && seat.isLearner
+      notes.isLearner = earlier.isLearner && seat.isLearner
     }
   }
 
@@ -187,14 +186,14 @@ final class Replacement {
 
   /// Proves that the member may be replaced, and prints the steps; false if none is left.
   func showPlan() throws -> Bool {
-    if journal.isFinished, try isSound() { return false }
+    if notes.isFinished, try isSound() { return false }
     if let deployment {
       try deployment.requireServerURL(on: host.files)
       let changes = deployment.changes(toJoin: initialCluster(of: []))
       if deployment.product == nil { _ = try deployment.texts(setting: changes, on: host.files) }
     }
     if !isAdded { try directory.requireMovable(asWhole: deployment?.product != nil) }
-    let name = shown(journal.name)
+    let name = shown(notes.name)
     if old.lacksLog, directory.log == nil, deployment == nil {
       host.tell(
         "\(shown(directory.root)) has no WAL; if etcd runs with --wal-dir, give that, or the old WAL "
@@ -204,16 +203,16 @@ final class Replacement {
     if isAdded {
       if hasOldLog { _ = try Self.withoutChange { try prove(old) } }
       host.tell(
-        "an earlier run has added \(name) as \(hexadecimal(journal.newID)); what is left:"
+        "an earlier run has added \(name) as \(hexadecimal(notes.newID)); what is left:"
       )
     } else {
       let proof = try Self.withoutChange { try prove(old) }
       for line in proof.cluster + proof.files { host.tell(line) }
     }
-    if wasDropped, journal.oldID != 0, !isAdded {
+    if wasDropped, notes.oldID != 0, !isAdded {
       host.tell(
         "these files are of an earlier member, which was removed; \(name) is now "
-          + "\(hexadecimal(journal.oldID)), so go on only if its files are lost"
+          + "\(hexadecimal(notes.oldID)), so go on only if its files are lost"
       )
     }
     for (place, step) in plan.enumerated() { host.tell("\(place + 1). \(step)") }
@@ -222,7 +221,7 @@ final class Replacement {
 
   /// Carries out what is left of the plan.
   func carryOut() throws {
-    journal.isFinished = false
+    notes.isFinished = false
     try Self.withoutChange {
       try HostCheck(directory, deployment).requireRights(toMove: !isAdded || hasOldLog)
     }
@@ -240,8 +239,8 @@ final class Replacement {
   private func isSound() throws -> Bool {
     try Refusal.repeating(seconds: request.proofSeconds, on: host) {
       let members = try cluster.members()
-      guard let new = members.first(where: { $0.id == journal.newID }), !new.name.isEmpty,
-        new.isLearner == journal.isLearner
+      guard let new = members.first(where: { $0.id == notes.newID }), !new.name.isEmpty,
+        new.isLearner == notes.isLearner
       else { return false }
       if case .success(let found) = try find(new),
         case .same(let line) = try comparison.of(
@@ -251,11 +250,11 @@ final class Replacement {
       {
         host.tell(line)
         host.tell(
-          "\(shown(journal.name)) has been replaced, and runs; to replace it once more, stop it first"
+          "\(shown(notes.name)) has been replaced, and runs; to replace it once more, stop it first"
         )
         return true
       }
-      (isAdded, journal.oldID, journal.newID) = (false, new.id, 0)
+      (isAdded, notes.oldID, notes.newID) = (false, new.id, 0)
       return false
     }
   }
@@ -264,7 +263,7 @@ final class Replacement {
   var comparison: LiveComparison { LiveComparison(cluster, seconds: request.waitSeconds) }
 
   /// Whether an earlier run has left the log of the removed member, because it did not know where.
-  var hasOldLog: Bool { isAdded && old.ids?.nodeID == journal.oldID }
+  var hasOldLog: Bool { isAdded && old.ids?.nodeID == notes.oldID }
 
   /// Returns where the old or the new member answers on this host, or why it does not.
   func find(_ member: ClusterMember) throws -> Result<RunningMember, Refusal> {
@@ -274,25 +273,25 @@ final class Replacement {
 
   /// Returns the voters besides the old and the new member.
   func otherVoters(_ members: [ClusterMember]) -> [ClusterMember] {
-    members.filter { !$0.isLearner && $0.id != journal.oldID && $0.id != journal.newID }
+    members.filter { !$0.isLearner && $0.id != notes.oldID && $0.id != notes.newID }
   }
 
   /// Returns `--initial-cluster` for the new member among others.
   func initialCluster(of members: [ClusterMember]) -> String {
-    let others = members.filter { $0.id != journal.newID }
+    let others = members.filter { $0.id != notes.newID }
     // etcd takes equal names for one member with several URLs, and compares only the URLs.
-    let names = others.map(\.nameOrID) + [journal.name]
+    let names = others.map(\.nameOrID) + [notes.name]
     let urls = others.flatMap { member in
       let name =
         names.count { $0 == member.nameOrID } > 1 ? hexadecimal(member.id) : member.nameOrID
       return member.peerURLs.map { "\(name)=\($0)" }
     }
-    return (urls + journal.peerURLs.map { "\(journal.name)=\($0)" }).joined(separator: ",")
+    return (urls + notes.peerURLs.map { "\(notes.name)=\($0)" }).joined(separator: ",")
   }
 
   /// Throws unless the others can do without the member and its files; returns what was shown of both.
   func prove(_ old: OldMember) throws -> (cluster: [String], files: [String]) {
-    let name = shown(journal.name)
+    let name = shown(notes.name)
     let (others, agreement) = try Refusal.repeating(seconds: request.proofSeconds, on: host) {
       let members = try cluster.members()
       let (voters, voterCount) = (otherVoters(members), members.count { !$0.isLearner })
@@ -312,21 +311,21 @@ final class Replacement {
     let kept = try losses.check(old, against: leader, mayBeForced: mayBeForced)
 
     let quorum =
-      "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
+      "cluster \(hexadecimal(notes.clusterID)) has a quorum without \(name): "
       + listed(others.map(\.member.title))
     return ([quorum] + agreement, kept)
   }
 
   /// The steps as the operator reads them.
   private var plan: [String] {
-    let (name, root) = (shown(journal.name), shown(directory.root))
+    let (name, root) = (shown(notes.name), shown(directory.root))
     let stop = (deployment?.stopCommands ?? []).map(\.text).joined(separator: " && ")
     var steps = [stop.isEmpty ? "checks that etcd has ended" : "stops etcd: \(stop)"]
-    if journal.oldID != 0 { steps.append("removes \(name), \(hexadecimal(journal.oldID))") }
+    if notes.oldID != 0 { steps.append("removes \(name), \(hexadecimal(notes.oldID))") }
     steps.append("sets the files in \(root) aside")
     let start = request.startsServer ? service.startCommand?.text : nil
     if deployment?.product != nil { return steps }
-    steps.append("adds \(name) as a learner, at \(shown(journal.peerURLs.joined(separator: ",")))")
+    steps.append("adds \(name) as a learner, at \(shown(notes.peerURLs.joined(separator: ",")))")
     if isAdded { steps = hasOldLog ? ["sets the old WAL aside, with the files in \(root)"] : [] }
     if let deployment {
       let names = deployment.changes(toJoin: "").map {

@@ -154,7 +154,9 @@ private func verification(_ arguments: ParsedArguments, _ output: Output) throws
   let given = arguments.all(.verifiedPaths)
   let isNamed = !given.isEmpty || options.deployment ?? options.unit != nil
   let paths = isNamed ? given : try options.takeMemberOfThisHost(output)
-  return try assay.verify(paths, options: options)
+  var result = try assay.verify(paths, options: options)
+  result.checkLeaders(LeaderCheck(output: output).lacksLeader)
+  return result
 }
 
 /// Returns the option to follow; without one, it prints the report and returns nil.

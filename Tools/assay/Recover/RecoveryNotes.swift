@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
@@ -62,6 +63,7 @@ struct RecoveryNotes: JSONRecord {
     fields("next", &next)
     fields("before", &before)
     fields("lastLines", &lastLines)
+    fields.require(next <= steps.count)
   }
 }
 
@@ -80,7 +82,7 @@ struct NotesFolder {
   var logPath: String { path + "/log" }
   /// The file with the process id of the last step that was started.
   var processPath: String { path + "/pid" }
-  private var notesPath: String { path + "/notes.json" }
+  var notes: NotesFile<RecoveryNotes> { NotesFile(path + "/notes.json", on: disk) }
 
   /// Chooses a new name, and creates nothing.
   init() throws {
@@ -105,7 +107,7 @@ struct NotesFolder {
   static func find(by marks: [String]) throws -> (NotesFolder, RecoveryNotes)? {
     for name in marks.compactMap({ $0.split(separator: "/").last }) {
       let folder = try NotesFolder(named: String(name))
-      if let notes = try folder.notes() { return (folder, notes) }
+      if let notes = try folder.notes.read() { return (folder, notes) }
     }
     return nil
   }
@@ -124,15 +126,6 @@ struct NotesFolder {
     return nil
   }
 
-  private func notes() throws -> RecoveryNotes? {
-    guard try disk.exists(notesPath) else { return nil }
-    let bytes = try disk.contents(of: notesPath, byteCountMax: 16 << 20)
-    guard case .success(let json) = Result(catching: { try JSONValue(parsing: bytes.rawSpan) }),
-      let notes = RecoveryNotes(json: json), (0...notes.steps.count).contains(notes.next)
-    else { throw UnreadableInput("\(shown(notesPath)): damaged; remove it to plan anew") }
-    return notes
-  }
-
   /// Creates the folder if it is missing, and keeps other runs out of it.
   func lock() throws -> any FileLock {
     var folder = ""
@@ -145,26 +138,9 @@ struct NotesFolder {
     return try disk.lockDirectory(path)
   }
 
-  /// Replaces the notes atomically and durably.
-  func write(_ notes: RecoveryNotes) throws {
-    var writer = JSONWriter()
-    writer.value(notes.json)
-    try disk.replaceNotes(at: notesPath, by: writer.bytes)
-  }
-
   /// Removes all but the log.
   func close() throws {
-    for file in [processPath, notesPath] where try disk.exists(file) { try disk.remove(file) }
-  }
-}
-
-extension WritableFileSystem {
-  /// Replaces the notes of a command that goes on after a kill, atomically and durably.
-  func replaceNotes(at path: String, by bytes: [UInt8]) throws {
-    let new = path + ".new"
-    if try exists(new) { try remove(new) }
-    try createFile(new, bytes + [0x0A])
-    try rename(new, to: path)
-    try syncDirectory(path.parentDirectory)
+    if try disk.exists(processPath) { try disk.remove(processPath) }
+    try notes.remove()
   }
 }

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
@@ -28,7 +29,7 @@ struct RecoveryRun {
   mutating func toItsEnd() throws -> Bool {
     let lock = try folder.lock()
     defer { lock.unlock() }
-    try folder.write(notes)
+    try folder.notes.write(notes)
     try waitForEarlierStep()
     output.line("")
     while notes.next < notes.steps.count {
@@ -45,7 +46,7 @@ struct RecoveryRun {
       if let request = step.request { tell("    " + request) }
       if step.isByHand { tell("  " + step.command) }
       (notes.next, notes.before) = (notes.next + 1, nil)
-      try folder.write(notes)
+      try folder.notes.write(notes)
     }
     tell("the output of the steps is in \(shown(folder.logPath))")
     notes.lastLines.forEach(tell)
@@ -72,7 +73,7 @@ struct RecoveryRun {
       guard status == 0 || status == Self.halfDone else { return ["its host does not answer"] }
       if status == 0, let before = notes.before, now != before { return nil }
       if status == 0 { notes.before = now }
-      try folder.write(notes)
+      try folder.notes.write(notes)
     }
     let watch = Stopwatch()
     while true {
