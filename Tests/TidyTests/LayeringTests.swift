@@ -22,7 +22,8 @@ private struct Layering {
     "Monitoring": ["Synchronization"], "Cryptography": ["Synchronization"],
     "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
     "Unpacking": ["Synchronization"], "ImplementationLaws": ["Synchronization"],
-    "Histories": ["Synchronization"], "RemoteFiles": ["Synchronization"],
+    "DataDirCheck": ["Synchronization"], "Histories": ["Synchronization"],
+    "RemoteFiles": ["Synchronization"],
     "AssayKit": ["Synchronization"], "Deployments": ["Synchronization"],
   ]
 

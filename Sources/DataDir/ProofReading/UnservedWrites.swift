@@ -30,7 +30,8 @@ struct UnservedWrites {
     let end = result.proof.overwrittenIndexes[source.path] ?? .max
     let logged = unshown(
       (source.log?.writes ?? []).prefix { $0.index < end },
-      from: result.firstOpenIndex(of: source)
+      from: result.firstOpenIndex(of: source),
+      damagedAt: source.database.flatMap { $0.isWhole ? nil : $0.index }
     )
     let isRival = result.isRival(source)
     // Find the last put of the WAL that has a row. A key with a higher revision was overwritten
@@ -53,14 +54,20 @@ struct UnservedWrites {
   }
 
   /// Returns the keys that the writes from an index on ask for, after the last that their row shows.
-  private func unshown(_ writes: ArraySlice<HashedWrite>, from first: UInt64) -> [(
-    key: UInt64, index: UInt64
-  )] {
+  ///
+  /// Entries after `damagedAt` were compared with a database that may have lost the earlier write.
+  private func unshown(
+    _ writes: ArraySlice<HashedWrite>,
+    from first: UInt64,
+    damagedAt: UInt64? = nil
+  ) -> [(key: UInt64, index: UInt64)] {
     // The lease is that of all missing writes of the key; 0 if they have none, or several.
     var missing: [UInt64: (index: UInt64, lease: Int64)] = [:]
     var (shown, leased) = ([UInt64: HashedWrite](), [Int64: [UInt64]]())
     for write in writes where write.kind != .range && (write.index >= first || isShown(write)) {
       let (key, lease) = (write.content.key, write.lease)
+      let isForgotten =
+        (shown[key]?.index ?? .max) <= damagedAt ?? 0 && damagedAt ?? 0 < write.index
       if write.kind == .revocation {
         for key in leased.removeValue(forKey: lease) ?? []
         where result[key] == nil && missing[key]?.lease == lease {
@@ -69,7 +76,7 @@ struct UnservedWrites {
         for key in leasedKeys[lease] ?? [] { missing[key] = (write.index, 0) }
       } else if isShown(write) {
         (shown[key], missing[key]) = (write, nil)
-      } else if missing[key] != nil || !write.fails(after: shown[key]) {
+      } else if missing[key] != nil || !write.fails(after: isForgotten ? nil : shown[key]) {
         missing[key] = (write.index, missing[key]?.lease ?? lease == lease ? lease : 0)
         if lease != 0 { leased[lease, default: []].append(key) }
       }

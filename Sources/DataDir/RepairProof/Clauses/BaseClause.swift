@@ -211,7 +211,7 @@ struct BaseClause {
     let makers = stride(from: revisions.lowerBound, through: last, by: 1).map(overlap.maker)
     guard makers.allSatisfy({ $0?.isExact == true }) else { return false }
     let high = overlap.maker(of: last + 1)?.index ?? .max
-    let idlers = overlap.idlers.filter { low < $0.index && $0.index < high }
+    let noOps = overlap.noOps.filter { low < $0.index && $0.index < high }
     let writes = makers.flatMap { $0?.writes ?? [] }
     let keys = Set(writes.map(\.content.key))
     // Each put has made a revision, so none is left for another entry.
@@ -220,10 +220,10 @@ struct BaseClause {
     {
       return true
     }
-    guard idlers.allSatisfy({ $0.isExplained == true }) else { return false }
+    guard noOps.allSatisfy({ $0.isExplained == true }) else { return false }
     return !writes.contains(where: overlap.mayBeRefused)
       || revisions.upperBound < .max
-        && idlers.flatMap(\.writes).allSatisfy { !$0.isWide && !keys.contains($0.content.key) }
+        && noOps.flatMap(\.writes).allSatisfy { !$0.isWide && !keys.contains($0.content.key) }
   }
 
   // MARK: Doubts

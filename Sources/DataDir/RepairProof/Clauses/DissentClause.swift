@@ -93,10 +93,14 @@ struct DissentClause {
   }
 
   /// Without a copy that shows the cut, a database of another history has the same signs as one on
-  /// which etcd has skipped entries.
+  /// which etcd has skipped entries. Only a row that the WAL puts ties it to that WAL.
   private func skippedEntries() -> [Objection] {
     guard let indexes = pool.own.resumption?.unprovenIndexes else { return [] }
-    return [Objection(.mayBeLost, .skippedEntries(indexes))]
+    let skipped = Objection(.mayBeLost, .skippedEntries(indexes))
+    guard pool.claim.base.source?.path == pool.own.path, let database = pool.own.database,
+      database.newestPut != nil, !database.rows.contains(where: { pool.puts.contains($0.content) })
+    else { return [skipped] }
+    return [skipped, Objection(.doubtful, .unprovenSource(database.path))]
   }
 
   /// A root page of the member shows an applied entry that has a later term in the run.
@@ -137,9 +141,9 @@ struct DissentClause {
         ?? pool.run.entries.first(where: \.isUnique)?.term ?? 0
     }
     guard let term = terms.min(), pool.run.entries.last?.term ?? 0 > term else { return [] }
-    let idle = Set(pool.overlap.idlers.map(\.index))
+    let idle = Set(pool.overlap.noOps.map(\.index))
     // A start applies the last entries of the term before it again.
-    let unexplained = Set(pool.overlap.idlers.filter { $0.isExplained != true }.map(\.index))
+    let unexplained = Set(pool.overlap.noOps.filter { $0.isExplained != true }.map(\.index))
     // No key has revision 1, so a comparison with it fails on any database.
     let failed = pool.run.writes.filter { write in
       let hasFailed = idle.contains(write.index) || history.isWithoutEffect(write.index)

@@ -29,7 +29,7 @@ struct LinkClause {
       }
     }
     guard !hasLaterRow else { return doubts(about: path) }
-    guard let first = pool.overlap.idlers.last(where: { $0.isExplained == false })?.index else {
+    guard let first = pool.overlap.noOps.last(where: { $0.isExplained == false })?.index else {
       return []
     }
     return [Objection(.lost, .entries(first...start.index))] + doubts(about: path)
@@ -62,7 +62,7 @@ struct LinkClause {
     guard let row = start.rows.last(where: \.isPut), row.sum.main > start.compaction else {
       return false
     }
-    return pool.overlap.makers.isEmpty && pool.overlap.idlers.contains { $0.isExplained != true }
+    return pool.overlap.makers.isEmpty && pool.overlap.noOps.contains { $0.isExplained != true }
       && pool.run.writes.after(start.index).contains { $0.content == row.content }
   }
 
@@ -130,10 +130,10 @@ struct LinkClause {
     let isOneTerm =
       database.term != nil
       && database.term == makers.first.flatMap { pool.run.entry(at: $0.index)?.term }
-    return overlap.idlers.allSatisfy { idler in
-      idler.isExplained == true
-        || makers.last?.index ?? .max < idler.index
-          && (isOneTerm || idler.index < makers.first?.index ?? 0)
+    return overlap.noOps.allSatisfy { noOp in
+      noOp.isExplained == true
+        || makers.last?.index ?? .max < noOp.index
+          && (isOneTerm || noOp.index < makers.first?.index ?? 0)
     }
   }
 

@@ -15,7 +15,7 @@ struct IntactLogs {
   /// The directory of each member that goes furthest; the repaired one stands for its member.
   private let members: [SourceFacts]
   /// If the run has no request to tell them by, the other directories whose WAL has its end.
-  private let untold: [SourceFacts]
+  private let withSameEnd: [SourceFacts]
 
   init(_ pool: Pool) {
     self.pool = pool
@@ -29,7 +29,7 @@ struct IntactLogs {
       if !found.contains(where: { $0.memberID == next.memberID }) { found.append(next) }
     }
     let hasRequest = pool.run.entries.contains(where: \.isUnique)
-    untold = pool.sources.filter { [members] source in
+    withSameEnd = pool.sources.filter { [members] source in
       !hasRequest && source.isDirectory && source.log?.end.isKnown == true
         && !members.contains { $0.memberID == source.memberID }
     }
@@ -91,7 +91,7 @@ struct IntactLogs {
   func showsOwnIsOld(_ source: SourceFacts) -> Bool {
     let voters = (source.configurations.first ?? configurations.first ?? []).voterIDs
     return source.commit > pool.own.log?.lastIndex ?? 0 && counts(source)
-      && KnownEnds(sources + untold).oldCopyCount(among: voters, commit: source.commit) > 0
+      && KnownEnds(sources + withSameEnd).oldCopyCount(among: voters, commit: source.commit) > 0
   }
 
   /// Whether the commit index of a source can be set beside the WALs.

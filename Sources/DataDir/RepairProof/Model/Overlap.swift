@@ -11,7 +11,7 @@ internal import SchemaFormat
 ///     revisions     7       8       9       -      10
 struct Overlap {
   /// An entry that has made a revision.
-  struct Maker {
+  struct RevisionEntry {
     let writes: ArraySlice<HashedWrite>
     /// Whether the rows are all that it makes, with the right `version` and `create_revision`.
     let isExact: Bool
@@ -20,7 +20,7 @@ struct Overlap {
   }
 
   /// An entry that asks for a write, and has made no revision.
-  struct Idler {
+  struct NoOpEntry {
     let writes: ArraySlice<HashedWrite>
     /// Whether the keys or an alarm at that time show that it changed nothing; nil if they do not tell.
     ///
@@ -31,9 +31,9 @@ struct Overlap {
   }
 
   /// The entries without a revision, the last one first.
-  private(set) var idlers: [Idler] = []
+  private(set) var noOps: [NoOpEntry] = []
   /// The entries with a revision, the last one first.
-  private(set) var makers: [Maker] = []
+  private(set) var makers: [RevisionEntry] = []
   /// The last entry that an alarm or auth may have refused.
   private let lastRefusable: UInt64
   /// Where an alarm is raised or cleared.
@@ -73,19 +73,19 @@ struct Overlap {
       let asked = writes[index...index]
       writes.removeLast(asked.count)
       guard !made.isEmpty, made.indices.allSatisfy({ isAsked($0, by: asked) }) else {
-        idlers.append(Idler(writes: asked, isExplained: explains(asked)))
+        noOps.append(NoOpEntry(writes: asked, isExplained: explains(asked)))
         continue
       }
       let hasNumbers = made.indices.allSatisfy(hasRightNumbers)
       for position in made.indices.reversed() {
         setNewest(earlier[position].map(Int.init), of: rows[position].content.key)
       }
-      makers.append(Maker(writes: asked, isExact: hasNumbers && isAll(made, of: asked)))
+      makers.append(RevisionEntry(writes: asked, isExact: hasNumbers && isAll(made, of: asked)))
     }
   }
 
   /// Returns the entry that has made a revision; nil if the entries do not lead back to it.
-  func maker(of main: Int64) -> Maker? {
+  func maker(of main: Int64) -> RevisionEntry? {
     main <= revision && revision - main < makers.count ? makers[Int(revision - main)] : nil
   }
 
