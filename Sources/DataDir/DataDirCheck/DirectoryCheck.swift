@@ -68,7 +68,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     var absent = AbsentParts()
     var parts = DirectoryParts(layout: layout)
     let kept = follower?.rowFacts(for: layout) ?? .none
-    var walk = try checkDatabase(layout, keeping: kept, &report, &absent, &parts.database)
+    var roots: [RootMarks] = []
+    var walk = try checkDatabase(layout, keeping: kept, &report, &absent, &parts.database, &roots)
     report.add(try errorsOfReplacedDatabase(layout))
     let index = walk?.facts.consistentIndex
     parts.rowSums = walk?.rowSums ?? []
@@ -80,6 +81,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       &report,
       &absent
     )
+    report.add([walk?.checkLaterCommits(roots, beside: wal)].compactMap { $0 })
     walk?.facts.author = wal.map { LoggedAuthor($0, consistentIndex: index) }
     // An empty log is not compared with the other parts; a finding already reports it.
     let log = wal.flatMap { $0.segments.isEmpty ? nil : $0 }
@@ -104,7 +106,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     keeping kept: RowFacts,
     _ report: inout TargetReport,
     _ absent: inout AbsentParts,
-    _ state: inout DirectoryParts.Database
+    _ state: inout DirectoryParts.Database,
+    _ roots: inout [RootMarks]
   ) throws(FileError) -> BoltWalk? {
     guard let part = layout.database else { return nil }
     let database: DatabaseFile
@@ -141,8 +144,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     progress.begin("db", totalByteCount: database.byteCount)
     try walk.run(runner, progress: progress)
     report.covered.readByteCount += walk.readByteCount
-    let causes = [try walk.checkLaterCommits(runner), try walk.checkOtherMeta(runner)]
-    report.add(causes.compactMap { $0 })
+    roots = try walk.rootsOfDamagedFile(runner)
+    report.add([try walk.checkOtherMeta(runner)].compactMap { $0 })
     state = .read(walk.facts)
     return walk
   }

@@ -72,7 +72,8 @@ extension BackendFacts {
     }
   }
 
-  private func isInterrupted(_ wal: WALReport) -> Bool {
+  /// Whether the files show a write that has not ended.
+  func isInterrupted(_ wal: WALReport) -> Bool {
     wal.tail != .clean || !newerOrphans.isEmpty
   }
 

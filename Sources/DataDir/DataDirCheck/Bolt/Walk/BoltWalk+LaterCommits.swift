@@ -1,8 +1,8 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
-package import Environment
-package import Findings
+internal import Environment
+internal import Findings
 internal import SchemaFormat
 
 extension BoltWalk {
@@ -13,22 +13,22 @@ extension BoltWalk {
   /// one later commit. Pages of more later commits prove that the meta pages are too old: the file
   /// was copied while a server wrote to it, or the disk lost newer meta pages.
   ///
-  /// - Parameter runner: Runs the work, possibly on several threads.
-  /// - Returns: The finding; nil if the tree is not damaged, or if there is at most one later
-  ///   commit.
-  /// - Throws: `FileError` if the file cannot be read.
-  /// - Complexity: O(*n*) in the size of the file
-  package mutating func checkLaterCommits(_ runner: some WorkRunner) throws(FileError) -> Finding? {
-    guard !isWhole || rows == nil else { return nil }
+  /// - Parameters:
+  ///   - roots: What ``rootsOfDamagedFile(_:)`` has found.
+  ///   - wal: The WAL beside the database; nil if there is none.
+  /// - Returns: The finding; nil if there is at most one later commit.
+  func checkLaterCommits(_ roots: [RootMarks], beside wal: WALReport?) -> Finding? {
     let own = facts.consistentIndex
     // A restore lets the indexes begin again, and free pages keep the roots of the old cluster.
     let marks = own.map {
       RootMarks(index: $0, compactRevision: facts.scheduledCompactRevision ?? 0)
     }
-    let roots = try scanAllPages(runner).filter {
-      $0.isAfterRestore || marks?.isAfterRestore != true
+    let lastIndex = wal.flatMap {
+      $0.isRestored && !facts.isInterrupted($0) && own != nil ? $0.lastKnownIndex : nil
     }
-    guard !isWhole else { return nil }
+    let roots = roots.filter {
+      $0.isAfterRestore || marks?.isAfterRestore != true && $0.index <= lastIndex ?? .max
+    }
     let indexes = Set(roots.map(\.index))
     let later = indexes.filter { $0 > own ?? .max }
     // If the root page now has rows, it was freed and used again, which takes two commits.
@@ -46,10 +46,12 @@ extension BoltWalk {
     return finding
   }
 
-  /// Returns the marks of all root pages in the file, and notes the last row on an overflow page.
+  /// Returns the marks of all root pages in the file, if its tree is damaged.
   ///
-  /// Without a root page there is no tree of rows, and so no search for orphans.
-  private mutating func scanAllPages(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
+  /// It also notes the last row on an overflow page: without a root page there is no tree of rows,
+  /// and so no search for orphans.
+  mutating func rootsOfDamagedFile(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
+    guard !isWhole || rows == nil else { return [] }
     let pageCount = UInt64(database.byteCount / database.pageByteCount)
     let scan = OrphanScan(database: database, boundary: .max, runs: .init(), endsEarly: false)
     var roots: [RootMarks] = []
@@ -57,7 +59,7 @@ extension BoltWalk {
       roots += found.roots
       facts.looseRevision = max(facts.looseRevision, found.looseRevision)
     }
-    return roots
+    return isWhole ? [] : roots
   }
 
   /// The marks on a page of etcd's root bucket; nil for any other page.
