@@ -35,7 +35,7 @@ struct ClusterSurvey {
     isSplit = history == nil && !outage.sides.isEmpty
     obstacle = history == nil ? Preparation(outage).plan : nil
     guard obstacle == nil, !isSplit else { return }
-    let seating = Seating(outage, sites, comparison)
+    let seating = MemberSearch(outage, sites, comparison)
     seats = seating.seats
     unplaced = seating.unplaced
     var oldLogs = ReplacedLogs()

@@ -88,16 +88,16 @@ package struct KeyComparison: Sendable {
     at revision: Int64,
     isFirst: Bool,
     _ progress: any ProgressSink
-  ) throws -> LiveKeys {
+  ) throws -> KeysAtRevision {
     do {
-      return try LiveKeys(in: interval, at: revision, from: &rows, progress: progress)
+      return try KeysAtRevision(in: interval, at: revision, from: &rows, progress: progress)
     } catch let error as RangeError {
       throw SideError(isFirst: isFirst, reason: error)
     }
   }
 }
 
-extension LiveKeys {
+extension KeysAtRevision {
   /// Places of all rows in file order, so that each page is read once.
   fileprivate var places: [RowPlace] { states.values.map(\.place).sorted(by: Self.isBefore) }
 
@@ -105,7 +105,7 @@ extension LiveKeys {
   ///
   /// Removes the keys of this state from `other`.
   fileprivate func places(
-    notIn other: inout LiveKeys
+    notIn other: inout KeysAtRevision
   ) -> [(first: RowPlace, second: RowPlace?)] {
     var places: [(first: RowPlace, second: RowPlace?)] = []
     for (name, state) in states {

@@ -8,7 +8,7 @@ internal import EtcdMessages
 internal import SchemaFormat
 
 /// Finds the members of a cluster, and the directory in which each one starts.
-struct Seating {
+struct MemberSearch {
   /// The members, in the order of their directories.
   private(set) var seats: [Seat] = []
   /// Directories without a member id, or empty ones, of which no member is known.

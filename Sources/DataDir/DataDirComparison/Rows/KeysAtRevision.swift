@@ -9,7 +9,7 @@ internal import SchemaFormat
 ///
 /// Keys are identified by a hash of their name, and values are not kept. So a million keys take
 /// about 50 MB, however large the database is. The hash has a random seed for each process.
-package struct LiveKeys: Sendable {
+package struct KeysAtRevision: Sendable {
   /// The newest row of a key.
   package struct State: Equatable, Sendable {
     /// Hash of the encoded `KeyValue`: key, revisions, version, lease and value.
