@@ -14,7 +14,9 @@ struct TextInputTests {
     return [text, text + end, "\u{FEFF}" + text].flatMap { text -> [[UInt8]] in
       let little = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
       let big = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
-      return [Array(text.utf8), little, big].flatMap { [$0, Packed.gzip($0)] }
+      return ([Array(text.utf8)] + (text.hasPrefix("\u{FEFF}") ? [little, big] : [])).flatMap {
+        [$0, Packed.gzip($0)]
+      }
     }
   }
 
@@ -50,6 +52,7 @@ struct TextInputTests {
   @Test func `what is no text is refused with its cause`() {
     #expect(refusal(Array("a\nb".utf8) + [0xE9])?.contains(#"line 2 has the byte \xe9"#) == true)
     #expect(refusal([0xFF, 0xFE, 0x61, 0, 0x00, 0xD8])?.contains("line 1 has the byte") == true)
+    #expect(refusal([0x61, 0, 0x62, 0])?.contains("save the file as text in UTF-8") == true)
     #expect(refusal([0x04, 0x22, 0x4D, 0x18, 0, 0])?.contains("not text, but lz4 data") == true)
     #expect(refusal(Packed.gzip([0x61]).dropLast())?.contains("gzip data: truncated") == true)
   }

@@ -1,17 +1,15 @@
-/// Turns text as any editor or shell saves it into UTF-8 with line feeds, piece by piece.
+/// Turns text as an editor or shell saves it into UTF-8 with line feeds, piece by piece.
 ///
-/// Lines may end in LF, CR LF or CR. A byte-order mark is dropped. UTF-16 is recognized by its mark,
-/// or by the zero bytes of its first two characters. All other bytes pass unchanged, and half of a
-/// UTF-16 character becomes the byte 0xFF, so a reader that needs valid UTF-8 can tell.
+/// Lines may end in LF, CR LF or CR. A byte-order mark is dropped, and is the only sign of UTF-16. All
+/// other bytes pass unchanged, and invalid UTF-16 becomes the byte 0xFF, so a reader that needs valid
+/// UTF-8 can tell.
 ///
 /// - Invariant: the result does not depend on where the pieces end.
 package struct TextDecoder: Sendable {
-  private enum Encoding {
-    case bytes
-    case utf16(isLittleEndian: Bool)
-  }
+  /// The byte-order marks; the last, which is none, stands for bytes that pass unchanged.
+  private static let marks: [[UInt8]] = [[0xEF, 0xBB, 0xBF], [0xFF, 0xFE], [0xFE, 0xFF], []]
 
-  private var encoding: Encoding?
+  private var mark: [UInt8]?
   /// Bytes that cannot be decoded before more have arrived.
   private var waiting: [UInt8] = []
   private var isAfterCarriageReturn = false
@@ -27,66 +25,33 @@ package struct TextDecoder: Sendable {
   /// - Returns: All text that is complete.
   /// - Complexity: O(*n*)
   package mutating func decode(_ piece: [UInt8], isLast: Bool) -> [UInt8] {
-    var bytes = waiting.isEmpty ? piece : waiting + piece
-    waiting = []
-    if encoding == nil {
-      // Somebody who has typed a short line waits for its answer.
-      let isShortLine =
-        bytes.count > 1 && bytes.last == 0x0A && !bytes.contains(0) && bytes[0] < 0xEF
-      guard bytes.count >= 4 || isLast || isShortLine else {
+    var bytes = waiting.isEmpty ? piece : exchange(&waiting, with: []) + piece
+    if mark == nil {
+      guard isLast || !Self.marks.contains(where: { $0.starts(with: bytes) }) else {
         waiting = bytes
         return []
       }
-      encoding = Self.encoding(removingMarkFrom: &bytes)
+      mark = Self.marks.first(where: bytes.starts)
+      bytes.removeFirst(mark?.count ?? 0)
     }
-    if case .utf16(let isLittleEndian) = encoding {
-      bytes = transcoded(bytes, isLittleEndian: isLittleEndian, isLast: isLast)
-    }
-    return withLineFeeds(bytes)
+    return withLineFeeds(mark?.count == 2 ? fromUTF16(bytes, isLast: isLast) : bytes)
   }
 
-  private static func encoding(removingMarkFrom bytes: inout [UInt8]) -> Encoding {
-    let marks: [([UInt8], Encoding)] = [
-      ([0xEF, 0xBB, 0xBF], .bytes), ([0xFF, 0xFE], .utf16(isLittleEndian: true)),
-      ([0xFE, 0xFF], .utf16(isLittleEndian: false)),
-    ]
-    for (mark, encoding) in marks where bytes.starts(with: mark) {
-      bytes.removeFirst(mark.count)
-      return encoding
+  private mutating func fromUTF16(_ bytes: [UInt8], isLast: Bool) -> [UInt8] {
+    let high = mark == [0xFF, 0xFE] ? 1 : 0
+    var units = (0..<bytes.count / 2).map {
+      UInt16(bytes[2 * $0 + high]) << 8 | UInt16(bytes[2 * $0 + 1 - high])
     }
-    switch bytes.prefix(4).map({ $0 == 0 }) {
-    case [false, true, false, true]:
-      return .utf16(isLittleEndian: true)
-    case [true, false, true, false]: return .utf16(isLittleEndian: false)
-    default: return .bytes
-    }
-  }
-
-  private mutating func transcoded(_ bytes: [UInt8], isLittleEndian: Bool, isLast: Bool) -> [UInt8]
-  {
-    func unit(at offset: Int) -> UInt32 {
-      let (first, second) = (UInt32(bytes[offset]), UInt32(bytes[offset + 1]))
-      return isLittleEndian ? second << 8 | first : first << 8 | second
-    }
-    var text: [UInt8] = []
-    text.reserveCapacity(bytes.count / 2)
-    var offset = 0
-    while offset + 2 <= bytes.count {
-      var value = unit(at: offset)
-      if (0xD800..<0xDC00).contains(value) {
-        guard offset + 4 <= bytes.count else { break }
-        let low = unit(at: offset + 2)
-        if (0xDC00..<0xE000).contains(low) {
-          value = 0x1_0000 + (value - 0xD800) << 10 + (low - 0xDC00)
-          offset += 2
-        }
+    if units.last.map(UTF16.isLeadSurrogate) == true { units.removeLast() }
+    waiting = Array(bytes[(2 * units.count)...])
+    var (codec, rest, text) = (UTF16(), units.makeIterator(), [UInt8]())
+    while true {
+      switch codec.decode(&rest) {
+      case .scalarValue(let scalar): text += scalar.utf8
+      case .error: text.append(0xFF)
+      case .emptyInput: return isLast && !waiting.isEmpty ? text + [0xFF] : text
       }
-      offset += 2
-      if let scalar = Unicode.Scalar(value) { text += scalar.utf8 } else { text.append(0xFF) }
     }
-    waiting = Array(bytes[offset...])
-    if isLast, !waiting.isEmpty { text.append(0xFF) }
-    return text
   }
 
   private mutating func withLineFeeds(_ bytes: [UInt8]) -> [UInt8] {

@@ -144,7 +144,7 @@ package struct TextInput {
     else { return }
     let line = firstLine + bytes[..<offset].count { $0 == 0x0A }
     let byte = printable([bytes[offset]])
-    throw failed("line \(line) has the byte \(byte); save the file as text in UTF-8 or UTF-16")
+    throw failed("line \(line) has the byte \(byte); save the file as text in UTF-8")
   }
 
   /// Reads enough to tell what kind of file it is.

@@ -1,8 +1,6 @@
 /// The difference between two texts, line by line.
-///
-/// > Source: Myers, "An O(ND) Difference Algorithm and Its Variations", 1986.
 package struct LineDiff {
-  /// Number of changed lines beyond which the old text is replaced as a whole.
+  /// About the number of changed lines beyond which the old text is replaced as a whole.
   ///
   /// The memory of the search grows with the square of this number.
   private static let changeCountMax = 2000
@@ -14,54 +12,33 @@ package struct LineDiff {
   ///
   /// - Complexity: O(*n* · *d*) in the lines and the changed lines
   package init(from old: [String], to new: [String]) {
-    // rounds[d][i] is the number of old lines consumed after d changes, i of them removals.
-    var rounds: [[Int]] = []
-    for changes in 0...Self.changeCountMax where !old.isEmpty && !new.isEmpty {
-      var round: [Int] = []
-      for removals in 0...changes {
-        var x = rounds.last.map { Self.step(after: $0, removals).start } ?? 0
-        let shift = changes - 2 * removals
-        while x < old.count, x + shift < new.count, old[x].utf8.elementsEqual(new[x + shift].utf8) {
-          x += 1
-        }
-        if x == old.count, x + shift == new.count {
-          trace(rounds, removals: removals, old, new)
-          return
-        }
-        round.append(x)
+    // The toolchain's search has no limit. It ends at once if all further lines are called equal.
+    var budget = Self.changeCountMax * Self.changeCountMax / 2 + 8 * old.count
+    if abs(old.count - new.count) > Self.changeCountMax { budget = -1 }
+    let difference =
+      budget < 0
+      ? nil
+      : new.difference(from: old) {
+        budget -= 1
+        return budget < 0 || $0.utf8.elementsEqual($1.utf8)
       }
-      rounds.append(round)
+    guard let difference, budget >= 0 else {
+      lines = old.map { ("-", $0) } + new.map { ("+", $0) }
+      return
     }
-    for line in old { lines.append(("-", line)) }
-    for line in new { lines.append(("+", line)) }
-  }
-
-  /// Chooses a removal or an insertion, whichever consumes more lines of the old text.
-  private static func step(after round: [Int], _ removals: Int) -> (start: Int, isRemoval: Bool) {
-    let removed = removals > 0 ? round[removals - 1] + 1 : -1
-    let added = removals < round.count ? round[removals] : -1
-    return (max(removed, added), removed > added)
-  }
-
-  /// Follows the search back from the end of both texts.
-  private mutating func trace(_ rounds: [[Int]], removals: Int, _ old: [String], _ new: [String]) {
-    var (x, y, removals) = (old.count, new.count, removals)
-    for round in rounds.reversed() {
-      let step = Self.step(after: round, removals)
-      for line in old[step.start..<x].reversed() { lines.append((" ", line)) }
-      y -= x - step.start
-      x = step.start
-      if step.isRemoval {
-        x -= 1
-        removals -= 1
-        lines.append(("-", old[x]))
-      } else {
-        y -= 1
-        lines.append(("+", new[y]))
+    var (removed, inserted) = (Set<Int>(), Set<Int>())
+    for change in difference {
+      switch change {
+      case .remove(let offset, _, _): removed.insert(offset)
+      case .insert(let offset, _, _): inserted.insert(offset)
       }
     }
-    for line in old[..<x].reversed() { lines.append((" ", line)) }
-    lines.reverse()
+    var (x, y) = (0, 0)
+    while x < old.count || y < new.count {
+      let mark: Character = removed.contains(x) ? "-" : inserted.contains(y) ? "+" : " "
+      lines.append((mark, mark == "+" ? new[y] : old[x]))
+      (x, y) = (mark == "+" ? x : x + 1, mark == "-" ? y : y + 1)
+    }
   }
 
   /// Returns the hunks of a unified diff, with some unchanged lines around each change.
