@@ -15,6 +15,8 @@ package struct SourcePairs: Sendable {
   /// The sources that have no row and no request.
   private let blankPaths: Set<String>
   private var pairs: [Pair] = []
+  /// The place in `pairs` of the first pair with some paths.
+  private var places: [[String]: Int] = [:]
 
   /// Compares each pair of sources; nil if there are fewer than two.
   ///
@@ -27,15 +29,15 @@ package struct SourcePairs: Sendable {
     blankPaths = Set(try sources.filter { try $0.isBlank() }.map(\.path))
     for (position, later) in sources.enumerated() {
       for earlier in sources[..<position] {
-        pairs.append(
-          Pair(paths: [earlier.path, later.path], relation: try SourceRelation(earlier, later))
-        )
+        let paths = [earlier.path, later.path]
+        places[paths] = places[paths] ?? pairs.count
+        pairs.append(Pair(paths: paths, relation: try SourceRelation(earlier, later)))
       }
     }
   }
 
   private func relation(_ one: String, _ other: String) -> SourceRelation? {
-    pairs.first { $0.paths == [one, other] || $0.paths == [other, one] }?.relation
+    (places[[one, other]] ?? places[[other, one]]).map { pairs[$0].relation }
   }
 
   /// Returns whether the sources at two paths have a conflict.

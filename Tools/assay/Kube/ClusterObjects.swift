@@ -56,20 +56,24 @@ final class ObjectReader {
   /// Returns the object in a value; nil if it cannot be read.
   func object(_ value: [UInt8], of key: [UInt8]) -> JSONValue? {
     guard let plain = plain(value, of: key) else { return nil }
+    let (object, fault) = Self.decoded(plain)
+    if let fault { fail(key, fault) }
+    return object
+  }
+
+  /// Returns the object in a decrypted value, as far as it can be read, and what is wrong with it.
+  static func decoded(_ plain: [UInt8]) -> (object: JSONValue?, fault: String?) {
     do throws(ObjectError) {
       var fault: ObjectError?
-      switch try StoredObject(decoding: plain.rawSpan, fault: &fault) {
-      case .object(let object):
-        if let fault { fail(key, fault.message) }
-        return object
-      case .encrypted("kms"): fail(key, "encrypted by a KMS plugin, whose keys no file has")
-      case .encrypted(let provider): fail(key, "encrypted by \(provider); give --encryption-config")
-      case .other: fail(key, "not a Kubernetes object")
+      return switch try StoredObject(decoding: plain.rawSpan, fault: &fault) {
+      case .object(let object): (object, fault?.message)
+      case .encrypted("kms"): (nil, "encrypted by a KMS plugin, whose keys no file has")
+      case .encrypted(let provider): (nil, "encrypted by \(provider); give --encryption-config")
+      case .other: (nil, "not a Kubernetes object")
       }
     } catch {
-      fail(key, error.message)
+      return (nil, error.message)
     }
-    return nil
   }
 
   /// Whether a value has been reported as one that cannot be read.
@@ -136,13 +140,14 @@ struct ClusterObjects {
     reader.object(try catalog.value(of: entry), of: keys.keys[entry.position].bytes)
   }
 
-  /// Reads an object for a list, which has its name even if no key to decrypt it is at hand.
-  func listedObject(_ entry: ObjectCatalog.Entry) throws -> JSONValue? {
+  /// Reports an object that does not decode; a list has its name even without a key to decrypt it.
+  func check(_ entry: ObjectCatalog.Entry) throws {
     let key = keys.keys[entry.position].bytes
     guard let plain = reader.plain(try catalog.value(of: entry), of: key),
-      StoredObject.provider(of: plain.rawSpan) == nil
-    else { return nil }
-    return reader.object(plain, of: key)
+      StoredObject.provider(of: plain.rawSpan) == nil,
+      let fault = ObjectReader.decoded(plain).fault
+    else { return }
+    reader.fail(key, fault)
   }
 
   /// The exit status: errors were found if rows or objects could not be read.

@@ -93,7 +93,7 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
     try printer.write(entries, of: cluster)
   case "name":
     for entry in entries {
-      _ = try cluster.listedObject(entry)
+      try cluster.check(entry)
       let kind = cluster.catalog.kind(of: entry)
       let kindName = kind.isBuiltIn ? kind.singularName : output.redaction.text(kind.singularName)
       let line = "\(kindName)/\(output.redaction.text(entry.key.name))"
