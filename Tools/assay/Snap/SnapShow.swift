@@ -31,8 +31,14 @@ private let nodes = Option.flag("nodes", "list every node of the v2 store")
 
 private func show(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let fileSystem = userFiles
-  let file = try snapshotFile(at: arguments.located(path), fileSystem)
+  let file = try snapshotFile(at: arguments.located(path), fileSystem, output)
   let open = try fileSystem.open(file)
+  guard try file.hasSuffix(".snap") || DatabaseFile(open, name: file).activeMeta == nil else {
+    let command = ["assay", "snap", "status", arguments.one(path)].map(shellWord)
+    throw UnreadableInput(
+      "\(file): a database or backup, and no .snap file; try: \(command.joined(separator: " "))"
+    )
+  }
   guard open.byteCount <= SnapFile.byteCountMax else {
     throw UnreadableInput("\(file): too large for a snapshot file")
   }
@@ -71,12 +77,17 @@ private func show(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
 }
 
 /// Returns the path itself, or the newest valid file of a directory.
-private func snapshotFile(at path: String, _ fileSystem: any FileSystem) throws -> String {
+private func snapshotFile(at path: String, _ fileSystem: any FileSystem, _ output: Output) throws
+  -> String
+{
   guard try fileSystem.status(path).kind == .directory else { return path }
   let scanner = SnapScanner(fileSystem)
   let directory = try scanner.directory(at: path)
   let report = try scanner.scan(directory, as: directory)
   let newest = report.candidates.first { $0.fault == nil } ?? report.candidates.first
   guard let newest else { throw UnreadableInput("\(directory): no .snap file") }
+  for damaged in report.candidates.prefix(while: { $0.name != newest.name }) {
+    output.remark("\(report.path(damaged.name)) is newer, but damaged; `assay snap check` says how")
+  }
   return report.path(newest.name)
 }
