@@ -36,15 +36,15 @@ struct DigestTests {
     let command = try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").output.1
     #expect(!command.contains("--accept-loss") && !report.contains("error   copy"), "\(report)")
     #expect(try desk.run(String(command)).output.contains("repaired in place"))
-    let values = try ["r", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
-    #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\n"))
+    let values = try ["r", "backup.db"].map { try desk.run("assay export \($0) --prefix /") }
+    #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\""))
   }
 
   @Test func `a member that never started gets a lost page from its backup, without a loss`() throws
   {
     let zeroing = "dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
     #expect(try desk.run("\(zeroing); assay repair r backup.db --output new").status == 1)
-    let values = try ["new", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    let values = try ["new", "backup.db"].map { try desk.run("assay export \($0) --prefix /") }
     #expect(values[0].status == 0 && values[0].output == values[1].output)
   }
 

@@ -124,7 +124,7 @@ struct HostLawTests {
       let revisions = runs.compactMap { $0.output.firstMatch(of: /result: revision (\d+)/) }
       let common = revisions.compactMap { Int($0.output.1) }.min() ?? 0
       let rows = try [0, 1].map {
-        try hosts.run("assay mvcc get c/new\($0) --prefix '' --rev \(common)")
+        try hosts.run("assay export c/new\($0) --revision \(common)")
       }
       if rows.contains(where: { $0.errors.contains("has been compacted") }) {
         try choices.discard()

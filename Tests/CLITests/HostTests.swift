@@ -66,7 +66,7 @@ struct HostTests {
     let odd = #"'a b'\''$(touch x) "ü;'"#
     let kubectl =
       #"printf '#!/bin/sh\necho $1 >> bin/reached; shift 2; exec "$@"\n' > bin/kubectl && chmod +x bin/kubectl"#
-    let before = try hosts.run("assay mvcc get m2 --prefix ''")
+    let before = try hosts.run("assay export m2")
     try #require(hosts.run("\(zeroPages) && mv m2 \(odd) && \(kubectl)").status == 0)
     let report = try hosts.run(
       "assay verify -v \(options) m1 ssh://cp2$PWD/\(odd) ssh://cp3$PWD/m3"
@@ -74,7 +74,7 @@ struct HostTests {
     #expect(report.status == 4)
     let done = try hosts.run("rm -f bin/reached; " + steps(of: report))
     #expect(done.status == 0 && done.output.contains("repaired in place"), "\(done)")
-    #expect(try hosts.run("assay mvcc get \(odd) --prefix ''") == before)
+    #expect(try hosts.run("assay export \(odd)") == before)
     #expect(
       try hosts.run("test ! -e x && test ! -e /x && test $(sort -u bin/reached) = cp2").status == 0
     )
@@ -120,7 +120,7 @@ struct HostTests {
         + "assay repair r ssh://cp$PWD/copy --output new"
     )
     #expect(run.status == 1, "\(run)")
-    let values = try ["new", "copy"].map { try hosts.run("assay mvcc get \($0) --prefix /") }
+    let values = try ["new", "copy"].map { try hosts.run("assay export \($0) --prefix /") }
     #expect(values[0].status == 0 && values[0].output == values[1].output)
   }
 

@@ -53,8 +53,8 @@ struct LargePageTests {
       let desk = try member.desk(zeroing: pages)
       #expect(try desk.run("assay verify m").status == 4, "\(pages)")
       #expect(try desk.run("assay repair m --output new").status == 1, "\(pages)")
-      let replayed = try desk.run("assay replay new -w json")
-      #expect(replayed.status == 0 && replayed.output.contains("\(member.hashKV)"), "\(replayed)")
+      let hashed = try desk.run("assay backup new new.db && assay mvcc hash new.db")
+      #expect(hashed.status == 0 && hashed.output.contains("\(member.hashKV)"), "\(hashed)")
     }
   }
 

@@ -71,7 +71,9 @@ struct LibraryTests {
     #expect(repair.losses.contains { $0.revisions.first?.lowerBound == 6_401 && !$0.keys.isEmpty })
     #expect(throws: AssayError.self) { try repair.write(to: desk.scratch.path("new")) }
     try repair.write(to: desk.scratch.path("new"), acceptsLoss: true)
-    let values = try ["new", "d --rev 6400"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    let values = try ["new", "d --revision 6400"].map {
+      try desk.run("assay export \($0) --prefix /")
+    }
     #expect(values[0].status == 0 && values[0].output == values[1].output)
   }
 

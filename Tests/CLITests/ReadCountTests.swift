@@ -28,7 +28,6 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
     Self(words: "bolt check d", ratio: 0.35),
     Self(words: "mvcc hash d", ratio: 0.35),
     Self(words: "space d", ratio: 0.25),
-    Self(words: "replay d", ratio: 1.85),
     Self(words: "verify backup.db", ratio: 0.95),
     Self(words: "snap status backup.db", ratio: 0.65),
     Self(words: "restore backup.db --data-dir new", ratio: 2),

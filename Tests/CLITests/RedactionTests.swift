@@ -23,9 +23,7 @@ struct RedactionTests {
 
   @Test(
     arguments: [
-      "diff etcd-3.5 --rev 6400", "mvcc get etcd-3.5 --prefix / --limit 20",
-      "mvcc get kubernetes/cluster.db --prefix /registry/deployments/ --print-value-only",
-      "mvcc get etcd-3.5 --prefix / --limit 5 --hex", "mvcc space etcd-3.5 --keys",
+      "diff etcd-3.5 --rev 6400", "mvcc space etcd-3.5 --keys",
       "mvcc history etcd-3.5-three-members/m1 --prefix /", "wal dump etcd-3.5 --index 6900..",
       "wal dump etcd-3.5 --kind auth_user_add,auth_role_grant_permission",
       "wal dump etcd-3.4 --kind v2",
@@ -82,14 +80,14 @@ struct RedactionTests {
     }
   }
 
-  @Test func `a key has the same digest in every verb`() {
+  @Test func `a key has the same digest in every verb`() throws {
     let (path, key) = (Repository.path("Fixtures/etcd-3.5"), "/registry/pods/last")
-    let digest = Verb.run("mvcc", "get", path, key, "--keys-only", "--redact").output
-      .dropLast()
+    let exported = Verb.run("export", path, "--prefix", key, "--redact").output
+    let digest = try #require(exported.firstMatch(of: /"text":"(.*?)"/)).1
     #expect(digest.split(separator: "/").map(\.count) == [16, 16, 16])
     for words in [
       ["wal", "dump", path, "--key", key], ["bolt", "get", path, "key", "6415"],
-      ["diff", path, "--rev", "6414"], ["export", path, "--prefix", key],
+      ["diff", path, "--rev", "6414"], ["mvcc", "history", path, key, "--prefix"],
     ] {
       #expect(Verb.run(words + ["--redact"]).output.contains(digest), "\(words)")
     }

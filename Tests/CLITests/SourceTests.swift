@@ -29,7 +29,7 @@ struct SourceTests {
     )
     #expect(try desk.run("assay diff backup.db new").status == 0)
     let keys = try ["backup.db", "new"].map {
-      try desk.run("assay mvcc get \($0) '' --prefix --keys-only").output
+      try desk.run("assay export \($0)").output
     }
     #expect(keys[0] == keys[1] && !keys[0].isEmpty)
   }

@@ -4,6 +4,7 @@ import Environment
 import EtcdMessages
 import Foundation
 import KubernetesObjects
+import SchemaFormat
 import SystemIO
 import TestRunning
 import TestSupport
@@ -19,8 +20,13 @@ private struct StoppedCluster {
   init() throws {
     let path = Repository.path("Fixtures/kubernetes/cluster.db")
     var rows = try RowStream(BoltBrowser(opening: path, in: DiskFileSystem()))
-    let answer = try RangeQuery(.all).answer(from: &rows, progress: SilentProgress())
-    let pairs = try answer.keys.map { try #require(try rows.keyValue(at: $0.place)) }
+    var places: [[UInt8]: RowPlace] = [:]
+    try rows.forEach(in: .all, upTo: nil, progress: SilentProgress()) { row, value in
+      places[value.array(row.view.key)] = row.at.isTombstone ? nil : row.place
+    }
+    let pairs = try places.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+      try #require(try rows.keyValue(at: $0.value))
+    }
     catalog = ObjectCatalog(pairs.map(\.key)) { pairs[$0].value }
     self.pairs = pairs
     let file = Repository.path("Fixtures/kubernetes/kubectl.txt")

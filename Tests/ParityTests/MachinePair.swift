@@ -313,7 +313,7 @@ final class MachinePair {
     peer.kill()
     let report = try Replayer(DiskFileSystem()).replay(scratch.path("data"))
     #expect(report.hashKV == theirs.hash && report.revision == theirs.header?.revision)
-    #expect(report.isClean && report.rows.unproven == 0, "\(report.lines { text, _ in text })")
+    #expect(report.isClean && report.rows.unproven == 0, "\(report)")
   }
 }
 

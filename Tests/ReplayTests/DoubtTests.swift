@@ -253,7 +253,7 @@ struct Life: Sendable, CustomTestStringConvertible {
 
 @Suite(.deadline)
 struct DoubtTests {
-  private func text(_ report: ReplayReport) -> Comment { "\(report.lines { text, _ in text })" }
+  private func text(_ report: ReplayReport) -> Comment { "\(report)" }
 
   /// Up to 3.5, after NOSPACE is disarmed, an active CORRUPT alarm is not enforced until a restart.
   @Test func `entries that an alarm refuses when a kill has them applied again are no error`()

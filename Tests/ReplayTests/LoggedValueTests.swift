@@ -38,7 +38,7 @@ struct LoggedValueTests {
       try member.apply(.txn(check))
     }
     let report = try Replayer(try member.files()).replay("/")
-    #expect(report.isClean && report.rows.proven == 7, "\(report.lines { text, _ in text })")
+    #expect(report.isClean && report.rows.proven == 7, "\(report)")
     #expect(report.hashKV == (try member.machine.hashKV()))
   }
 }

@@ -25,7 +25,7 @@ extension Command {
       --as json      a line of JSON for each key, with etcdctl's fields; on stdout by default
       --as files     a file for each value, in folders; unusual bytes of a name become %XX
       --as etcdctl   a shell script that puts the keys into a running cluster, over newer values
-      --as db        a backup for `assay snap restore` or `etcdutl snapshot restore`
+      --as db        a backup for `assay restore` or `etcdutl snapshot restore`
 
       With --redact, digests stand in the place of all keys and values, and users and roles are
       left out. So `--as db --redact` makes a file for a bug report. The same key or value has

@@ -36,7 +36,7 @@ extension Command {
       damage.
 
       PATH can also be a single database or a backup. The result is then a database without a
-      checksum. `assay snap restore --accept-loss` and `etcdutl snapshot restore
+      checksum. `assay restore --accept-loss` and `etcdutl snapshot restore
       --skip-hash-check` make a new member of it.
 
       OTHER names directories of other members, backups, or folders of them. They prove what a

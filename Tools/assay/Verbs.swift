@@ -63,7 +63,7 @@ extension Command {
         kube
       ),
       under("MAKE ROOM, UPGRADE", mvccSpace.withoutGroup, database, preflight),
-      under("LOOK INTO THE FILES", cluster, wal, snap.orCalled("snapshot"), mvcc, bolt, replay),
+      under("LOOK INTO THE FILES", cluster, wal, snap.orCalled("snapshot"), mvcc, bolt),
       under("SHELL, MAN PAGES, SSH", completion, man, remote),
       under(
         "TEST HARNESS: FOR DEVELOPERS OF ETCD AND RAFT, OF NO USE IN AN OUTAGE",

@@ -13,51 +13,21 @@ extension Command {
     "verify",
     "checks everything a data directory holds",
     discussion: """
-      Checks the WAL, the snapshots and the database of a member, and whether they agree
-      with each other. PATH is only read. Then the entries of the WAL are applied again, in
-      memory, and the rows of the database are compared with the result (C2); --no-replay
-      skips that. A running member is judged as it was at one moment; its database is copied
-      to $TMPDIR or /var/tmp for that, or comes from the server with --endpoints.
-
-      PATH is a data directory or the folder around one, its member, wal or snap directory,
-      a single segment, snapshot or database file, or a backup by `etcdctl snapshot save`.
-      Findings have a stable id, such as W8, and in JSON a name, such as wal.torn-tail;
-      `assay explain` takes either. -v adds the evidence, and lists what is unproven.
-
-      Two or more paths are also compared as members of one cluster: whether they belong
-      together, whether their logs and rows are the same, and which one would lose the least.
-      Two files of different histories are named, with their first difference. Beside another
-      path, a folder of backups stands for all of them.
-
+      Checks that the WAL, the snapshots and the database are intact and agree. It only reads.
       The report says what has happened, what a repair loses, and the `assay recover` that
-      carries it out; -v has every step. Name the directory of each member, also an empty one.
-      With --alone, the members that are not named count as lost for good.
+      carries it out.
 
-      A path ssh://[USER@]HOST/PATH is verified by assay on that host, and only checksums travel.
-      A file of `assay digest` stands for its member; beside that member, it proves the values
-      that are older than the WAL.
+      PATH is a data directory, a part of one, a backup, a folder of backups, a file of `assay
+      digest`, or ssh://[USER@]HOST/PATH. Without PATH, the member of this host is taken. Name
+      the directory of each member, also an empty one: they are compared as one cluster. The
+      database of a running member is copied to $TMPDIR or /var/tmp.
 
-      The steps stop and start etcd by its supervisor, and have its certificates. Each host is
-      searched for that in the usual places of kubeadm and systemd; --deployment names it, and also
-      gives PATH and --wal-dir. Without PATH, the member of this host is taken.
-
-      --html also writes the report as one self-contained page, with a map of the database's
-      pages, a timeline of the WAL, the space by prefix, and the members side by side.
-
-      With --redact, digests stand in the place of keys, and of all texts that may hold a part
-      of a key or value. The same key has the same digest in the reports of all members.
-
-      For a nightly job: -q, -w prometheus with --output, and limits such as --max-age. With
-      --newest, --max-age or --max-key-drop, a folder of backups stands for its newest file.
-
-      Exits with 0 if no error was found, 4 if errors were found or a limit is exceeded, 8 if
-      PATH cannot be read.
+      Exits with 4 if it finds an error or a limit is exceeded, and with 8 if PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
     options: [
-      .verbose, .reportFormat, .failOn, .listAll, .othersLost, noReplay, html, .redact,
-      .logDirectory,
-      .deployment, .unit,
+      .verbose, .othersLost, .logDirectory, .deployment, .unit, .reportFormat, html, .redact,
+      .failOn, .listAll, noReplay,
     ]
       + Option.hosts + Option.nightly,
     examples: [

@@ -2,7 +2,6 @@ internal import DataDirCheck
 internal import DataDirComparison
 package import DataDirReading
 internal import Findings
-package import Replay
 
 extension Verification {
   /// Returns the result with digests in the place of all that may hold a part of a key or value.
@@ -41,16 +40,6 @@ extension Redaction {
       }
       copy.firstDivergence = first
     }
-    return copy
-  }
-
-  /// Redacts a row that differs from the log.
-  package func difference(_ difference: ReplayDifference) -> ReplayDifference {
-    var copy = difference
-    copy.key = .words(path(difference.key.description))
-    copy.observed = message(difference.observed)
-    copy.expected = message(difference.expected)
-    copy.request = difference.request.map(message)
     return copy
   }
 }

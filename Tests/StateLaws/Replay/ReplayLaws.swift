@@ -23,7 +23,7 @@ package enum ReplayLaws {
     ) { choices in
       var directory = try MadeDirectory(choices)
       let healthy = try directory.replay()
-      try choices.hold(healthy.isClean, "\(healthy.lines { text, _ in text })")
+      try choices.hold(healthy.isClean, "\(healthy)")
       try choices.hold(
         healthy.rows.proven == directory.rows.count,
         "\(healthy.rows) of \(directory.rows.count)"
@@ -32,7 +32,7 @@ package enum ReplayLaws {
       let row = choices.element(of: directory.rows)
       let isReadable = try directory.flipBit(of: row, choices)
       let damaged = try directory.replay()
-      choices.note("\(damaged.lines { text, _ in text })")
+      choices.note("\(damaged)")
       try choices.hold(!damaged.isClean, "a flipped bit in row \(row.at) is not found")
       guard isReadable else { return }
       choices.sometimes("a row was changed")

@@ -7,6 +7,6 @@ extension Command {
       etcd stores every change of a key as a row of bucket "key", under the revision of the
       change. These verbs read the rows from the file: they need no server and write nothing.
       """,
-    [mvccCheck, mvccHash.orCalled("hashkv"), mvccGet, mvccHistory, mvccSpace]
+    [mvccCheck, mvccHash.orCalled("hashkv"), mvccHistory, mvccSpace]
   )
 }

@@ -16,7 +16,7 @@ extension Command {
     discussion: """
       FILE is what `etcdctl snapshot save` would write after a restart of the member: the
       database, the entries of the WAL that it lacks, and a sha256 checksum. etcdctl, etcdutl
-      and `assay snap restore` accept it. PATH is only read.
+      and `assay restore` accept it. PATH is only read.
 
       A damaged member is backed up if `assay repair` proves that nothing is lost. That needs
       room for a repaired copy beside FILE. Otherwise nothing is written if writes may be missing
@@ -129,7 +129,7 @@ extension Output {
     for reason in log.missing { line("writes may be missing: \(reason)") }
     describe(uncertain: log.uncertainEntries) { line($0) }
     if source.lacksLog {
-      line("if etcd runs with --wal-dir, give that option to `assay snap backup`, and use its FILE")
+      line("if etcd runs with --wal-dir, give that option to `assay backup`, and use its FILE")
     }
     return !log.missing.isEmpty
   }

@@ -33,7 +33,7 @@ extension Command {
       member keeps its name and its peers, unless options give others; if its files do not show
       them, nothing is written. --deployment gives the name and both directories.
 
-      --revision, --index, --before-delete and --source are those of `assay snap backup`.
+      --revision, --index, --before-delete and --source are those of `assay backup`.
 
       Clients with a cache, such as Kubernetes, can miss changes if the revision goes back. So
       --in-place raises the revision of PATH by a billion, the same on every member; --no-bump

@@ -6,7 +6,7 @@ internal import SchemaFormat
 extension TargetReport {
   /// What stays unproven until the log is replayed.
   package static let unreplayed =
-    "whether the rows match the entries of the WAL: `assay replay` checks it (C2)"
+    "whether the rows match the entries of the WAL: `assay verify` checks it without --no-replay (C2)"
 
   /// Combines the results for database, log and snapshots into facts, findings and summaries.
   mutating func join(_ walk: BoltWalk?, _ wal: WALReport?, _ snap: SnapReport?) {

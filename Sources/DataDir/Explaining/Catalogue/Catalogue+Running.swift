@@ -100,7 +100,7 @@ extension Catalogue {
         Advice(
           "Find the member that differs from the majority. A replay of its WAL shows whether its "
             + "database is what the WAL made.",
-          ["assay verify DIR", "assay replay DIR"]
+          ["assay verify DIR"]
         ), .recover,
         Advice(
           "Then disarm the alarm.",

@@ -2,11 +2,12 @@ import ByteCoding
 import DataDirReading
 import Environment
 import EtcdMessages
+import SchemaFormat
 import TestRunning
 import Testing
 
 @Suite(.deadline)
-struct RangeQueryTests {
+struct RowsAtRevisionTests {
   private func rows(_ random: RandomHistory) throws -> RowStream {
     try RowStream(BoltBrowser(opening: "member/snap/db", in: random.fileSystem))
   }
@@ -17,16 +18,18 @@ struct RangeQueryTests {
     let store = random.store
     for revision in max(store.compactRevision, 1)...store.revision {
       var rows = try rows(random)
-      let answer = try RangeQuery(.all, revision: revision).answer(
-        from: &rows,
-        progress: SilentProgress()
-      )
-      let found = try answer.keys.compactMap { try rows.keyValue(at: $0.place) }
+      var places: [[UInt8]: RowPlace] = [:]
+      try rows.forEach(in: .all, upTo: revision, progress: SilentProgress()) { row, value in
+        places[value.array(row.view.key)] = row.at.isTombstone ? nil : row.place
+      }
+      let found = try places.values.compactMap { try rows.keyValue(at: $0) }.sorted {
+        $0.key.lexicographicallyPrecedes($1.key)
+      }
       let live = (store.states[revision] ?? [:]).values.sorted {
         $0.key.lexicographicallyPrecedes($1.key)
       }
       #expect(found == live, "revision \(revision) of seed \(seed)")
-      #expect(answer.count == live.count && answer.current == store.revision)
+      #expect(rows.currentRevision == store.revision)
     }
   }
 
@@ -36,19 +39,10 @@ struct RangeQueryTests {
     let current = random.store.revision
     var rows = try rows(random)
     #expect(throws: RangeError.compacted(asked: 4, compactRevision: 5, current: current)) {
-      try RangeQuery(.all, revision: 4).answer(from: &rows, progress: SilentProgress())
+      try rows.forEach(in: .all, upTo: 4, progress: SilentProgress()) { _, _ in }
     }
     #expect(throws: RangeError.future(asked: current + 1, current: current)) {
-      try RangeQuery(.all, revision: current + 1).answer(from: &rows, progress: SilentProgress())
+      try rows.forEach(in: .all, upTo: current + 1, progress: SilentProgress()) { _, _ in }
     }
-  }
-
-  @Test func `a limit applies to the keys, not to the count`() throws {
-    let random = RandomHistory(seed: 55, entryCount: 60)
-    var rows = try rows(random)
-    let all = try RangeQuery(.all).answer(from: &rows, progress: SilentProgress())
-    let two = try RangeQuery(.all, limit: 2).answer(from: &rows, progress: SilentProgress())
-    #expect(two.keys == Array(all.keys.prefix(2)))
-    #expect(two.count == all.count && two.hasMore && !all.hasMore)
   }
 }
