@@ -23,8 +23,9 @@ package final class Chaos {
   /// - Parameters:
   ///   - paths: The programs.
   ///   - keptFolder: Keeps the directories and logs of clusters that break a law; nil for none.
+  ///   - mounts: Whether members may get loop images.
   /// - Throws: ``ChaosError``, `FileError` or `NetworkError`.
-  package init(_ paths: [String], keepingIn keptFolder: String?) throws {
+  package init(_ paths: [String], keepingIn keptFolder: String?, mounts: Bool) throws {
     self.keptFolder = keptFolder
     network = try SocketNetwork(EventLoop())
     let parent = ThisProcess.environment("TMPDIR").flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
@@ -32,10 +33,12 @@ package final class Chaos {
     self.folder = folder
     servers = try paths.map { try Server($0, in: folder) }.sorted { $0.release < $1.release }
     do throws(FileError) {
-      let trial = try ScratchFolder(in: keptFolder ?? folder.path, named: "trial")
-      try LoopDisk(at: trial.path + "/disk", byteCount: LiveMember.diskByteCount).cutPower()
-      withExtendedLifetime(trial) {}
-      diskObstacle = nil
+      if mounts {
+        let trial = try ScratchFolder(in: keptFolder ?? folder.path, named: "trial")
+        try LoopDisk(at: trial.path + "/disk", byteCount: LiveMember.diskByteCount).cutPower()
+        withExtendedLifetime(trial) {}
+      }
+      diskObstacle = mounts ? nil : "--no-mount forbids it"
     } catch {
       diskObstacle = if case .failed(_, _, let reason) = error { reason } else { error.message }
     }

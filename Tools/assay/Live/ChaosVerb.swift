@@ -38,7 +38,7 @@ extension Command {
       is interrupted, or the answers of some cluster cannot be judged. Needs libnghttp2.
       Servers and files are gone afterwards, also after Ctrl-C.
       """,
-    options: [server, traffic, duration, seed, shrinking, picture, kept, .writeOut],
+    options: [server, traffic, duration, seed, shrinking, picture, kept, noMount, .writeOut],
     examples: [Example("chaos --server etcd --for 5m", "five minutes with the etcd on the PATH")],
     run: runChaos
   )
@@ -73,6 +73,7 @@ private let picture = Option.text(
   "write a drawing of the first failure for a browser"
 )
 private let kept = Option.text("keep", "DIR", "keep the files of clusters that fail in this folder")
+private let noMount = Option.flag("no-mount", "mount nothing, and so try no power cut or full disk")
 
 extension ChaosError: DescribedError {}
 
@@ -211,7 +212,8 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
   if let path = arguments.text(kept), try !DiskFileSystem().exists(path) {
     try DiskFileSystem().createDirectory(path)
   }
-  let (chaos, watch) = (try Chaos(paths, keepingIn: arguments.text(kept)), Stopwatch())
+  let chaos = try Chaos(paths, keepingIn: arguments.text(kept), mounts: !arguments.has(noMount))
+  let watch = Stopwatch()
   var report = ChaosReport(
     firstSeed: arguments.number(seed) ?? ThisProcess.randomSeed() >> 40,
     diskObstacle: chaos.diskObstacle
@@ -234,7 +236,7 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
       let again =
         (["assay", "chaos"] + paths.flatMap { ["--server", $0] } + [
           "--traffic", kind.rawValue, "--seed", "\(number)", "--for", "0s",
-        ]).map(shellWord).joined(separator: " ")
+        ] + (arguments.has(noMount) ? ["--no-mount"] : [])).map(shellWord).joined(separator: " ")
       if report.failures.isEmpty, let path = arguments.text(picture) {
         try DiskFileSystem().replace(path, shown.trace.page(replay: again))
       }
