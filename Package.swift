@@ -423,7 +423,8 @@ let package = Package(
     tests("Conformance", messages + ["Conformance", "ToolDriver"]),
     tests("LoadGeneration", ["LoadGeneration"]),
     tests("Fuzz", formats + directory + ["DamageRecipes", "FileImages", "FuzzEngine", "SystemIO"]),
-    tests("CoreProperty", cores + ["CoreLaws", "PropertyTesting", "Simulation"]),
+    tests("KeyIndexCompaction", cores + ["CoreLaws", "PropertyTesting"]),
+    tests("RaftSafety", cores + ["CoreLaws", "PropertyTesting", "Simulation"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
     tests("StateProperty", ["PropertyTesting", "StateLaws"]),
     tests(

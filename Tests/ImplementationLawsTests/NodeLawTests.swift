@@ -8,7 +8,8 @@ private final class FaultyNode: RaftNode {
   enum Fault: String, CaseIterable {
     case forgetsVote = "oneVotePerTerm|electionSafety|electedByQuorum"
     case hidesEntries = "legalSteps|committedIsDurable|stateMachineSafety"
-    case losesLastEntry = "leaderCompleteness|voteRule|legalSteps|committedAgree|logMatching"
+    case losesLastEntry =
+      "leaderCompleteness|voteRule|legalSteps|committedAgree|logMatching|tocommit"
     case readsAlone = "linearizableReads"
     case ignoresTicks = "liveness"
     case skipsRequests = "stateMachineSafety"

@@ -20,7 +20,8 @@ private final class LateFailingNode: RaftNode {
     var symptom: String {
       switch self {
       case .dropsLongMessages, .appliesOnlyWithNewEntries: "stuck"
-      case .loadsOnePage: "voteRule|committedAgree|legalSteps|logMatching|stateMachineSafety"
+      case .loadsOnePage:
+        "voteRule|committedAgree|legalSteps|logMatching|stateMachineSafety|tocommit"
       case .sleepsAfterRemoval: "liveness"
       case .refusesChangeAfterRemoval, .refusesChangeAfterIdleChange: "no follower is removed"
       }
@@ -124,8 +125,10 @@ struct PatientLawTests {
     let law = try Self.law("logs") {
       try TricklingNode($0, $1) { commit in highest.withLock { $0 = max($0, commit) } }
     }
-    let report = law.run(RunSettings(seed: 1, cases: 200, shrinkRuns: 0))
-    #expect(report.isPassed, "\(report)")
+    for seed in UInt64(1)...10 where highest.withLock({ $0 }) <= 1_000 {
+      let report = law.run(RunSettings(seed: seed, cases: 200, shrinkRuns: 0))
+      #expect(report.isPassed, "seed \(seed): \(report)")
+    }
     // At two entries a tick, that takes longer than a short case may.
     #expect(highest.withLock { $0 } > 1_000)
   }

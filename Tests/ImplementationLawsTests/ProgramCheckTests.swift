@@ -131,6 +131,28 @@ struct ProgramCheckTests {
     }
   }
 
+  @Test func `a run for a time on two copies writes its verdicts as JUnit XML`() throws {
+    let scratch = try Scratch()
+    let options = ["--for", "4s", "--jobs", "2", "--junit", scratch.path("laws.xml")]
+    let run = try Tool.assay(
+      ["keyindex", "check", withAssay("assay keyindex tree --rules 3.4.23")] + options
+        + ["--law", "reads", "--law", "watches", "--law", "hashes"]
+    )
+    let xml = try scratch.text("laws.xml")
+    #expect(run.status == 4 && xml.contains(#"tests="3" failures="1""#), "\(run)\n\(xml)")
+    #expect(xml.contains(#"name="watches"><failure>"#) && xml.contains("etcd#18089"), "\(xml)")
+  }
+
+  @Test func `a program that supports only some sizes gets no other group`() throws {
+    let lines = try Scratch()
+    let declares = #"sed -u 's/^{/{"sizes":[3,5],/'"#
+    let program = #"sed -u '/"start"/w \#(lines.path("starts"))' | assay raft node | \#(declares)"#
+    let run = try check(program, "--law", "logs", "--cases", "60")
+    #expect(run.status == 0 && run.output.contains(/never reached: .*a group of one/), "\(run)")
+    let founders = try lines.text("starts").matches(of: /"voters":\[(.*?)\]/).map { String($0.1) }
+    #expect(Set(founders) == ["1,2,3", "1,2,3,4,5"])
+  }
+
   @Test func `our own programs name a line that they do not understand`() throws {
     let run = try Tool.shell(#"echo '{"op":"tick","node":1}' | '\#(Tool.path)' raft node"#)
     #expect(run.status == 8 && run.errors.contains("line 1: node 1 was not started"), "\(run)")
@@ -153,7 +175,7 @@ struct GoProgramTests {
   /// Node 1 knows only the removed node 2, and ignores node 3, whose term is earlier.
   @Test func `etcd's raft is not accused where only chance lets a candidate catch up`() throws {
     let choices = """
-      0.0.0.0.1.1.1.0.0.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.1.0.1.0.0.2.0.0.1.0.\
+      0.0.0.0.1.1.1.0.0.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.1.0.1.0.0.2.0.0.1.0.\
       0.0.0.0.0.0.1.7.1.2.0.0.0.0.1.14.1.0.0.4.0.0.1.0.0.0.0.0.0.0.1.8.1.1.0.0.1
       """
     let run = try Tool.assay(

@@ -118,7 +118,8 @@ struct UnusualNodeTests {
     let law = try #require(laws.first { $0.name == habit.law }).law
     let report = law.run(RunSettings(seed: 1, cases: 25, shrinkRuns: 100))
     guard case .passed(let statistics) = report else { throw Falsified("\(report)") }
-    #expect(statistics.reached.count == 4, "\(statistics)")
+    let reached = Set(statistics.reached.map(\.label))
+    #expect(law.reaching.count == 4 && reached.isSuperset(of: law.reaching), "\(statistics)")
   }
 
   @Test(arguments: [true, false])

@@ -1,3 +1,4 @@
+internal import Environment
 internal import PropertyTesting
 internal import Synchronization
 import TestRunning
@@ -60,6 +61,62 @@ internal import Testing
     )
     #expect(run.printed.contains("holds    list reversed: a list reversed twice is the list\n"))
     #expect(!run.printed.contains("no element twice"))
+  }
+
+  @Test func `a seed means that seed, also after a failure of another one was saved`() {
+    let stage = Stage()
+    #expect(run("distinct", "--seed", "7", on: stage).printed.contains(" of seed 0x7"))
+    #expect(run("distinct", on: stage).printed.contains(" of seed 0x7, by an earlier run"))
+    let other = run("distinct", "--seed", "8", "--jobs", "1", on: stage).printed
+    #expect(other.contains(" of seed 0x8") && !other.contains("by an earlier run"), "\(other)")
+  }
+
+  @Test func `the verdicts are written as JUnit XML, or the status says that they are not`() throws
+  {
+    let stage = Stage()
+    #expect(run("lists", "--junit", "/home/pack/laws.xml", on: stage).status == 1)
+    let xml = String(decoding: try #require(stage.files.files["home/pack/laws.xml"]), as: UTF8.self)
+    #expect(xml.contains(#"tests="2" failures="1""#), "\(xml)")
+    #expect(xml.contains(#"name="list distinct"><failure>the law does not hold"#), "\(xml)")
+    #expect(run("numbers", "--junit", "/nowhere/laws.xml").status == 8)
+  }
+
+  @Test func `an interrupted run says what has held so far`() {
+    let (count, printed) = (Lines(), Lines())
+    let law = Law("counts") { _ in count.add("") }
+    let program = LawProgram(
+      command: "laws",
+      suites: [LawSuite("two", [.init("first", law), .init("second", law)])]
+    )
+    let status = program.run(
+      ["all", "--jobs", "1"],
+      in: {
+        var environment = Stage().environment()
+        environment.isInterrupted = { count.text.count >= 5 }
+        return environment
+      },
+      LawOutput(print: printed.add, complain: printed.add)
+    )
+    #expect(status == 8 && printed.text.contains("so far   first: counts\n"), "\(printed.text)")
+    #expect(printed.text.contains("untried  second: counts\n"), "\(printed.text)")
+  }
+
+  @Test func `shrinking keeps the check that has failed first`() {
+    let law = Law("two checks") { choices in
+      let number = choices.int(in: 0...1_000_000)
+      try choices.hold(number < 1_000, "large: \(number)")
+      try choices.hold(number == 0, "small: \(number)")
+    }
+    let messages = (UInt64(1)...20).compactMap { seed -> (found: String, shrunk: String)? in
+      let runs = [0, 1_000].map { law.run(RunSettings(seed: seed, cases: 50, shrinkRuns: $0)) }
+      guard case .falsified(_, let found) = runs[0], case .falsified(_, let shrunk) = runs[1]
+      else { return nil }
+      return (found.message, shrunk.message)
+    }
+    #expect(messages.contains { $0.found.hasPrefix("large") })
+    for (found, shrunk) in messages {
+      #expect(shrunk == (found.hasPrefix("large") ? "large: 1000" : "small: 1"))
+    }
   }
 
   @Test func `a name that matches nothing is an error`() {

@@ -89,7 +89,7 @@ struct ShrinkingTests {
     var shrinker = Shrinker(
       law,
       [700],
-      Failure(message: "700", kind: ObjectIdentifier(Falsified.self)),
+      Failure(message: "700", kind: "taken from the first replay"),
       choices: Choices(),
       runs: 1000,
       isOutOfTime: { false }

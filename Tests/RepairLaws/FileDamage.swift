@@ -97,6 +97,12 @@ struct DamagedFiles {
     }
   }
 
+  /// Writes the files to the folder `ASSAY_KEEP`, in the run that prints the shrunk case.
+  func keepIfShrunk() throws(FileError) {
+    guard choices.keepsNotes, let folder = ThisProcess.environment("ASSAY_KEEP") else { return }
+    try write(to: folder)
+  }
+
   /// Damages a member at a random place.
   mutating func apply(_ damage: FileDamage, to member: String = "m1") {
     if member == "m1" { damages.append(damage) }

@@ -138,7 +138,7 @@ extension RepairLaws {
       for member in [name] + others where choices.chance(1, in: 3) {
         files.apply(choices.element(of: [.zeroPage, .removeDatabase, .cutDatabase]), to: member)
       }
-      if let folder = ThisProcess.environment("ASSAY_KEEP") { try files.write(to: folder) }
+      try files.keepIfShrunk()
       choices.note(
         "\(name)\(isForced ? ", after a forced start," : "") goes on alone, with \(others)"
       )

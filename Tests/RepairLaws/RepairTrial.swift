@@ -51,7 +51,7 @@ struct RepairTrial {
     (self.cluster, self.files, self.sources, self.choices) = (cluster, files, sources, choices)
     traces = try Traces(cluster, files)
     if oracle.isForeignDatabaseUnseen { try choices.discard() }
-    if let folder = ThisProcess.environment("ASSAY_KEEP") { try files.write(to: folder) }
+    try files.keepIfShrunk()
   }
 
   /// Repairs with the loss accepted, and starts the server; nil if there is no result.

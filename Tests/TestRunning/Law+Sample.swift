@@ -31,6 +31,7 @@ extension Law {
   ) throws {
     var environment = CheckEnvironment.real
     environment.seed = { testSeed }
+    environment.testCommand = "Tools/test \(fileID.prefix { $0 != "/" }.dropLast("Tests".count))"
     environment.variable = { name in
       ThisProcess.environment(name) ?? (name == "ASSAY_CASES" ? count.map(String.init) : nil)
     }

@@ -57,7 +57,8 @@ struct LawCoverageTests {
 
   @Test func `the tests run each law of the catalog`() throws {
     let suites = [
-      "CoreProperty", "Property", "StateProperty", "Simulation", "EtcdSimulation", "RepairProperty",
+      "KeyIndexCompaction", "RaftSafety", "Property", "StateProperty", "Simulation",
+      "EtcdSimulation", "RepairProperty",
       "ImplementationLaws",
     ]
     let tests = try suites.map { try text(below: "Tests/\($0)Tests") }.joined()

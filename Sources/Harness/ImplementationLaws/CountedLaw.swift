@@ -20,6 +20,8 @@ package struct CountedLaw: Sendable {
   package let law: Law
   /// The events that its cases count.
   package let events: [Event]
+  /// What the driver does only in some cases, as they count it.
+  package let freedoms: [String]
   /// Returns why the code seems to lack the feature that the law is about; nil if it may have it.
   package let lack: @Sendable () -> String?
 
@@ -27,10 +29,11 @@ package struct CountedLaw: Sendable {
     _ name: String,
     _ statement: String,
     counting events: [Event],
+    freedoms: [String],
     lack: @escaping @Sendable () -> String? = { nil },
     _ body: @escaping @Sendable (Choices) throws -> Void
   ) {
-    (self.name, self.events, self.lack) = (name, events, lack)
+    (self.name, self.events, self.freedoms, self.lack) = (name, events, freedoms, lack)
     law = Law(statement, cases: 300, reaching: events.map(\.noun), body)
   }
 }

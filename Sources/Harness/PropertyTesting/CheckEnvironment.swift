@@ -21,6 +21,10 @@ package struct CheckEnvironment {
   package var show: (String) -> Void
   /// Ends the process if a case does not end; nil to wait forever.
   package var watchdog: Watchdog?
+  /// Whether a signal has asked the run to end.
+  package var isInterrupted: () -> Bool = { false }
+  /// The command that runs tests, before its `--filter`.
+  package var testCommand = "swift test --disable-xctest"
   /// Sets what is printed if the running case traps.
   var printAtTrap: ((String) -> Void)?
 
@@ -60,6 +64,7 @@ package struct CheckEnvironment {
       show: { _ = StandardStream.error.write(Array($0.utf8)) }
     )
     environment.watchdog = .shared
+    environment.isInterrupted = { Interruption.hasCome }
     environment.printAtTrap = ThisProcess.printAtTrap
     return environment
   }

@@ -37,9 +37,16 @@ extension Choices {
   /// - Parameters:
   ///   - condition: What must hold.
   ///   - message: What is wrong if it does not hold, with the values.
+  ///   - fileID: File of the check.
+  ///   - line: Its line.
   /// - Throws: ``Falsified`` with the message.
-  public func hold(_ condition: Bool, _ message: @autoclosure () -> String) throws {
-    if !condition { throw Falsified(message()) }
+  public func hold(
+    _ condition: Bool,
+    _ message: @autoclosure () -> String,
+    fileID: String = #fileID,
+    line: Int = #line
+  ) throws {
+    if !condition { throw Falsified(message(), fileID: fileID, line: line) }
   }
 
   /// Fails the law unless two values are equal.
@@ -48,13 +55,18 @@ extension Choices {
   ///   - found: The actual value.
   ///   - expected: The expected value.
   ///   - subject: What the values describe.
+  ///   - fileID: File of the check.
+  ///   - line: Its line.
   /// - Throws: ``Falsified`` with both values.
   public func equal<Value: Equatable>(
     _ found: Value,
     _ expected: Value,
-    _ subject: @autoclosure () -> String
+    _ subject: @autoclosure () -> String,
+    fileID: String = #fileID,
+    line: Int = #line
   ) throws {
-    if found != expected { throw Falsified("\(subject()): \(found), expected \(expected)") }
+    if found == expected { return }
+    throw Falsified("\(subject()): \(found), expected \(expected)", fileID: fileID, line: line)
   }
 
   /// Records a drawn value, for laws that make no notes.
@@ -73,9 +85,28 @@ public struct Falsified: Error, Equatable, CustomStringConvertible {
   /// What is wrong, with the values.
   public let message: String
 
-  /// Creates the error.
-  public init(_ message: String) { self.message = message }
+  /// The check that has failed.
+  package let kind: String
+
+  /// Creates the error. A case is shrunk only to those that fail at the same file and line.
+  public init(_ message: String, fileID: String = #fileID, line: Int = #line) {
+    self.init(message, kind: "\(fileID):\(line)")
+  }
+
+  /// Creates the error for a check that has a name.
+  package init(_ message: String, kind: String) { (self.message, self.kind) = (message, kind) }
+
+  /// Compares the messages.
+  public static func == (one: Self, other: Self) -> Bool { one.message == other.message }
 
   /// The message.
   public var description: String { message }
+}
+
+extension Falsified: KindOfFailure {}
+
+/// An error that stands for several checks, which shrinking must tell apart.
+package protocol KindOfFailure: Error {
+  /// The check that has failed.
+  var kind: String { get }
 }

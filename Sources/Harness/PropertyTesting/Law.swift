@@ -66,7 +66,7 @@ extension Law {
   /// Runs the law as a test: prints one line if it holds, throws the whole report if it fails.
   ///
   /// The run ends after the law's number of cases or after a minute. A case that failed in an
-  /// earlier run is tried first. Environment variables control a run: `ASSAY_SEED` repeats one,
+  /// earlier run is tried first, unless a seed is given. Environment variables control a run: `ASSAY_SEED` repeats one,
   /// `ASSAY_CASES` and `ASSAY_TIME` (seconds for each law) make it longer, `ASSAY_CASE` runs a
   /// single case of a seed, and `ASSAY_FAILURES` is the folder for failing cases.
   ///
@@ -85,7 +85,11 @@ extension Law {
     function: String = #function
   ) throws {
     let filter = ReportText.filter(fileID: fileID, function: function)
-    var check = try LawCheck(self, in: environment, again: .test(filter: filter))
+    var check = try LawCheck(
+      self,
+      in: environment,
+      again: .test(environment.testCommand, filter: filter)
+    )
     try check.run()
   }
 }

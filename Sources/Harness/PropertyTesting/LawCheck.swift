@@ -53,8 +53,10 @@ struct LawCheck {
       environment.printAtTrap?("")
     }
     if let number = variables.onlyCase { return try runAlone(number) }
-    try tryLeftover()
-    try trySaved()
+    if variables.seed == nil {
+      try tryLeftover()
+      try trySaved()
+    }
     return try tryCases()
   }
 
@@ -114,8 +116,8 @@ struct LawCheck {
     let start = environment.seconds()
     let limit = variables.seconds ?? (variables.cases == nil ? Self.defaultSeconds : .infinity)
     let wanted = variables.seconds == nil ? variables.cases ?? law.cases : Int.max
-    let clock = environment.seconds
-    let report = run.tryCases(wanted) { clock() - start >= limit }
+    let (clock, isInterrupted) = (environment.seconds, environment.isInterrupted)
+    let report = run.tryCases(wanted) { clock() - start >= limit || isInterrupted() }
     let words = text(run.statistics)
     switch report {
     case .passed(let statistics):
@@ -143,7 +145,7 @@ struct LawCheck {
     shrinkRuns: Int? = nil,
     marker: RunMarker? = nil
   ) -> LawRun {
-    let clock = environment.seconds
+    let (clock, isInterrupted) = (environment.seconds, environment.isInterrupted)
     var shrinkingSince: Double?
     var number = 0
     let (watchdog, watchNumber, seed) = (environment.watchdog, watchNumber, seed ?? self.seed)
@@ -152,7 +154,9 @@ struct LawCheck {
       law,
       seed: seed,
       shrinkRuns: shrinkRuns ?? self.shrinkRuns,
-      isOutOfTime: { clock() - (shrinkingSince ?? clock()) > Self.shrinkSeconds },
+      isOutOfTime: {
+        clock() - (shrinkingSince ?? clock()) > Self.shrinkSeconds || isInterrupted()
+      },
       observe: { event in
         do throws(FileError) {
           switch event {

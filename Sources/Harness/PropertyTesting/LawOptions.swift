@@ -19,6 +19,10 @@ struct LawOptions: Equatable, Sendable {
   var caseNumber: Int?
   /// Highest number of runs for shrinking; nil for the default.
   var shrinkRuns: Int?
+  /// Number of laws that run at once; nil for one on each core.
+  var jobCount: Int?
+  /// File for the verdicts as JUnit XML; nil for none.
+  var junitPath: String?
   /// Shell command of a program to hold to the laws; nil for the implementation here.
   var program: String?
   /// Whether to print the help.
@@ -27,7 +31,9 @@ struct LawOptions: Equatable, Sendable {
   var wantsRun = false
 
   /// Options that have a value.
-  private static let valued = ["--for", "--cases", "--seed", "--case", "--shrink", "--against"]
+  private static let valued = [
+    "--for", "--cases", "--seed", "--case", "--shrink", "--against", "--jobs", "--junit",
+  ]
 
   /// Parses the arguments after the program's name.
   init(_ arguments: [String]) throws(Complaint) {
@@ -73,6 +79,12 @@ struct LawOptions: Equatable, Sendable {
       }
       self.seed = seed
     case "--against": program = value
+    case "--junit": junitPath = value
+    case "--jobs":
+      guard let count = Int(value), (1...1024).contains(count) else {
+        throw Complaint("--jobs needs a whole number from 1 to 1024, not “\(value)”")
+      }
+      jobCount = count
     default:
       guard let number = Int(value), number >= 0 else {
         throw Complaint("\(option) needs a whole number from 0, not “\(value)”")

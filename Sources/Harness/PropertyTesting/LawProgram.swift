@@ -23,7 +23,7 @@ public struct LawProgram: Sendable {
 
   /// Exit status if a law does not hold.
   static let failed: Int32 = 1
-  /// Exit status if the time was over before each law was tried.
+  /// Exit status if not each law was tried to its end, or a report was not written.
   static let incomplete: Int32 = 8
   /// Exit status for an invalid command line.
   static let misused: Int32 = 16
@@ -42,6 +42,7 @@ public struct LawProgram: Sendable {
 
   /// Runs the program with the arguments of this process, and exits.
   public func main() -> Never {
+    Interruption.catchSignals()
     ThisProcess.exit(run(Array(CommandLine.arguments.dropFirst()), in: { .real }, .standard))
   }
 
@@ -142,6 +143,7 @@ public struct LawProgram: Sendable {
   private var help: String {
     """
     usage: \(command) [NAME...] [--for TIME] [--cases N] [--seed S] [--case N] [--shrink N]
+           [--jobs N] [--junit FILE]
 
     Without a name, lists every law by suite. NAME is the name of a suite or of a law, or a part of
     one; 'all' runs everything. Laws run on all cores. A law that does not hold is printed with its
@@ -149,12 +151,15 @@ public struct LawProgram: Sendable {
 
       --for TIME   goes on with new cases for 90s, 10m or 2h, however many laws there are
       --cases N    tries N cases of each law
-      --seed S     draws the cases of an earlier run again
+      --seed S     draws the cases of an earlier run again, and tries no saved failure first
       --case N     runs case N of that seed alone
       --shrink N   tries at most N smaller cases if one fails
+      --jobs N     runs N laws at once, instead of one on each core
+      --junit FILE also writes the verdicts as JUnit XML
     \(programHelp)
     Exit status: 0 if all laws hold, \(Self.failed) if one does not, \(Self.misused) for a bad command line, and
-    \(Self.incomplete) if the time was over before each law was tried.
+    \(Self.incomplete) if the time was over before each law was tried, or FILE cannot be written. After Ctrl-C or
+    SIGTERM it prints what has held so far, and exits with \(Self.incomplete) too.
     """
   }
 

@@ -1,3 +1,4 @@
+internal import Environment
 internal import Synchronization
 internal import SystemIO
 
@@ -14,6 +15,8 @@ final class LawRounds: Sendable {
     var statistics = Statistics()
     /// The report, if the law does not hold.
     var failure: String?
+    /// Whether it has had all its cases, in a run without `--for`.
+    var hasWholeTurn = false
 
     /// Multiple of a law's own cases within which each state that it names must be reached.
     private static let reachingFactor = 10
@@ -49,7 +52,7 @@ final class LawRounds: Sendable {
   private let output: LawOutput
   private let environment: @Sendable () -> CheckEnvironment
   private let seed: UInt64
-  private let threads = ThreadRunner()
+  private let threads: ThreadRunner
   /// Length of a turn in seconds; nil if each law has one turn without a limit.
   private let turnSeconds: Double?
   private let state: Mutex<State>
@@ -75,6 +78,7 @@ final class LawRounds: Sendable {
     self.output = output
     self.environment = environment
     seed = options.seed ?? environment().seed()
+    threads = ThreadRunner(workerCount: options.jobCount)
     // In a short run, too, each law has some turns.
     let share = Double(threads.workerCount) / Double(3 * laws.count)
     turnSeconds = options.seconds.map { min(Self.turnSecondsMax, $0 * share) }
@@ -98,7 +102,8 @@ final class LawRounds: Sendable {
 
   /// Returns the next turn; nil if the run is over.
   private func nextTurn() -> Turn? {
-    state.withLock { state in
+    if environment().isInterrupted() { return nil }
+    return state.withLock { state in
       let count = state.standings.count
       guard let seconds = options.seconds else {
         guard state.turnCount < count else { return nil }
@@ -123,6 +128,7 @@ final class LawRounds: Sendable {
     }
     var environment = environment()
     environment.variable = variable(environment.variable, seed: turn.seed)
+    environment.seed = { turn.seed }
     environment.show = { _ in }
     var statistics = Statistics()
     var failure: String?
@@ -136,7 +142,9 @@ final class LawRounds: Sendable {
       statistics = try check.run()
     } catch let error as LawFailure {
       // A turn is too short to reach every rare state; the whole run is judged at its end.
-      if options.seconds != nil, case .unreached(_, let reached) = error.report {
+      if options.seconds != nil || environment.isInterrupted(),
+        case .unreached(_, let reached) = error.report
+      {
         statistics = reached
       } else {
         failure = error.description
@@ -144,8 +152,10 @@ final class LawRounds: Sendable {
     } catch {
       failure = "\(error)"
     }
+    let isWhole = options.seconds == nil && !environment.isInterrupted()
     state.withLock { state in
       state.standings[turn.place].statistics.add(statistics)
+      state.standings[turn.place].hasWholeTurn = isWhole
       guard let failure, state.standings[turn.place].failure == nil else { return }
       state.standings[turn.place].failure = failure
       output.progress?("")
@@ -161,7 +171,7 @@ final class LawRounds: Sendable {
   ) -> (String) -> String? {
     { [options, turnSeconds] name in
       switch name {
-      case "ASSAY_SEED": ReportText.seed(seed)
+      case "ASSAY_SEED": options.seed == nil ? nil : ReportText.seed(seed)
       case "ASSAY_CASES": options.caseCount.map { String($0) }
       case "ASSAY_CASE": options.caseNumber.map { String($0) }
       case "ASSAY_TIME": turnSeconds.map { String($0) }
@@ -192,34 +202,53 @@ final class LawRounds: Sendable {
   /// Prints each law with the states it reached; returns the exit status.
   private func summarize() -> Int32 {
     let standings = state.withLock { $0.standings }
+    let isInterrupted = environment().isInterrupted()
+    var junit = JUnitReport("laws")
     for standing in standings {
-      output.print("\(word(for: standing))  \(standing.law.statement)")
-      guard standing.failure == nil else { continue }
-      let statistics = standing.statistics
-      output.print("         \(ReportText.cases(statistics))")
-      for share in statistics.tallies + statistics.reached {
-        let part = ReportText.percent(share.caseCount, of: statistics.caseCount)
-        output.print("         \(part) \(share.label)")
-      }
-      for label in standing.unreached { output.print("         never reached: \(label)") }
+      let (word, verdict) = verdict(on: standing, isInterrupted: isInterrupted)
+      output.print("\(word)  \(standing.law.statement)")
+      let lines = standing.failure == nil ? reach(of: standing) : []
+      for line in lines { output.print("         \(line)") }
+      junit.add(standing.name, verdict, standing.failure.map { [$0] } ?? lines)
     }
     output.print("\nseed \(ReportText.seed(seed)), \(ReportText.duration(elapsed))")
     let untried = standings.filter { standing in
       options.seconds != nil && standing.failure == nil && standing.statistics.caseCount == 0
     }
-    if !untried.isEmpty {
+    var isComplete = untried.isEmpty && !isInterrupted
+    if isInterrupted {
+      output.complain("laws: interrupted")
+    } else if !untried.isEmpty {
       let names = untried.map(\.name).joined(separator: ", ")
       output.complain("laws: not tried, since the time was over: \(names)")
     }
+    do throws(FileError) {
+      if let path = options.junitPath { try junit.write(to: path, on: environment().files) }
+    } catch {
+      output.complain("laws: \(error.message)")
+      isComplete = false
+    }
     if standings.contains(where: { $0.failure != nil || $0.isShallow }) { return LawProgram.failed }
-    return untried.isEmpty ? 0 : LawProgram.incomplete
+    return isComplete ? 0 : LawProgram.incomplete
   }
 
-  /// Returns what came of a law, in nine columns.
-  private func word(for standing: Standing) -> String {
-    if standing.failure != nil { return "broken " }
-    if standing.isShallow { return "shallow" }
-    return standing.statistics.caseCount > 0 ? "holds  " : "untried"
+  /// Returns how many cases a law has had, and which states they have reached.
+  private func reach(of standing: Standing) -> [String] {
+    let statistics = standing.statistics
+    let shares = (statistics.tallies + statistics.reached).map {
+      "\(ReportText.percent($0.caseCount, of: statistics.caseCount)) \($0.label)"
+    }
+    return [ReportText.cases(statistics)] + shares
+      + standing.unreached.map { "never reached: \($0)" }
+  }
+
+  /// Returns what came of a law, also as a word of seven columns.
+  private func verdict(on standing: Standing, isInterrupted: Bool) -> (String, JUnitReport.Verdict)
+  {
+    if standing.failure != nil { return ("broken ", .broken) }
+    if standing.isShallow { return ("shallow", .broken) }
+    if standing.statistics.caseCount == 0 { return ("untried", .unfinished) }
+    return isInterrupted && !standing.hasWholeTurn ? ("so far ", .unfinished) : ("holds  ", .held)
   }
 }
 

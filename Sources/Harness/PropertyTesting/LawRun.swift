@@ -12,8 +12,8 @@ enum Outcome {
 struct Failure {
   /// What is wrong.
   var message: String
-  /// Type of the error; shrinking keeps only cases that fail with the same type.
-  var kind: ObjectIdentifier
+  /// The check that has failed, or the type of the error; shrinking keeps it.
+  var kind: String
 }
 
 extension Law {
@@ -23,7 +23,7 @@ extension Law {
       try body(choices)
     } catch let error {
       if !choices.isDiscarded {
-        let kind = ObjectIdentifier(type(of: error))
+        let kind = (error as? any KindOfFailure)?.kind ?? String(reflecting: type(of: error))
         let message = (error as? Falsified)?.message ?? "the law threw \(error)"
         return .failed(Failure(message: message, kind: kind))
       }

@@ -77,8 +77,8 @@ enum ReportText {
 
 /// The command with which a law is run again.
 enum ReplayCommand: Sendable {
-  /// A run of the tests, with the pattern that selects the law's test.
-  case test(filter: String)
+  /// The command that runs tests, with the pattern that selects the law's test.
+  case test(String, filter: String)
   /// A ``LawProgram``, with the command that starts it.
   case program(String, law: String)
 
@@ -86,9 +86,9 @@ enum ReplayCommand: Sendable {
   func text(seed: UInt64, caseNumber: Int? = nil) -> String {
     let seed = ReportText.seed(seed)
     switch self {
-    case .test(let filter):
+    case .test(let command, let filter):
       let one = caseNumber.map { "ASSAY_CASE=\($0) " } ?? ""
-      return "ASSAY_SEED=\(seed) \(one)swift test --disable-xctest --filter '\(filter)'"
+      return "ASSAY_SEED=\(seed) \(one)\(command) --filter '\(filter)'"
     case .program(let command, let law):
       let one = caseNumber.map { " --case \($0)" } ?? ""
       return "\(command) \(ReportText.quoted(law)) --seed \(seed)\(one)"

@@ -1,3 +1,5 @@
+internal import PropertyTesting
+
 /// The laws that a raft cluster must keep under all faults.
 ///
 /// > Source: Ongaro, "Consensus: Bridging Theory and Practice", Figure 3.2, §4, §6.4; mutants.md,
@@ -13,7 +15,9 @@ package enum RaftLaw: String, CaseIterable, Sendable {
   case stability
   /// A member votes for at most one candidate in a term, even after a crash.
   case oneVotePerTerm
-  /// A leader only appends to its log, and every change of a member's state is legal.
+  /// A leader only appends to its log.
+  case leaderAppendOnly
+  /// Every change of a member's state is legal.
   case legalSteps
   /// The parts of a member's state are consistent.
   case invariants
@@ -95,10 +99,13 @@ package enum RaftLaw: String, CaseIterable, Sendable {
   case boundedMessages
   /// Any connected quorum elects a leader and serves requests within a bounded time.
   case liveness
+
+  /// The laws that ``checkLaw(_:_:_:)`` holds a run to; nil for all.
+  @TaskLocal static var judged: Set<RaftLaw>?
 }
 
 /// Error for a broken law, with the evidence.
-package struct BrokenRaftLaw: Error, Equatable, Sendable, CustomStringConvertible {
+package struct BrokenRaftLaw: KindOfFailure, Equatable, Sendable, CustomStringConvertible {
   /// The broken law.
   package var law: RaftLaw
   /// What happened, with the members and values.
@@ -110,6 +117,7 @@ package struct BrokenRaftLaw: Error, Equatable, Sendable, CustomStringConvertibl
     self.evidence = evidence
   }
 
+  package var kind: String { law.rawValue }
   package var description: String { "\(law.rawValue): \(evidence)" }
 }
 
@@ -120,5 +128,5 @@ package func checkLaw(
   _ holds: Bool,
   _ evidence: @autoclosure () -> String
 ) throws(BrokenRaftLaw) {
-  if !holds { throw BrokenRaftLaw(law, evidence()) }
+  if !holds, RaftLaw.judged?.contains(law) != false { throw BrokenRaftLaw(law, evidence()) }
 }

@@ -40,6 +40,25 @@ package enum RaftLaws {
     }
   }
 
+  /// Returns the law that one property holds through faults, with no other law to speak first.
+  package static func safety(_ property: RaftLaw) -> Law {
+    Law("\(property.rawValue): \(property.statement)", cases: 1000) { choices in
+      var cluster = try SimulatedCluster(ClusterSettings(choices))
+      choices.note(cluster.startTrace())
+      // The other two end a run that would never end.
+      try RaftLaw.$judged.withValue([property, .boundedMessages, .liveness]) {
+        do {
+          try choices.steps(0...60) { _ in
+            defer { show(&cluster, choices) }
+            try cluster.stride(choices)
+          }
+        } catch let broken as BrokenRaftLaw where broken.law != property {
+          try choices.discard()
+        }
+      }
+    }
+  }
+
   /// Returns the law that a member with bad links cannot depose the leader.
   ///
   /// With pre-vote and check-quorum, members that hear the leader refuse their votes. A member

@@ -67,42 +67,18 @@ extension Referee {
     var previous = node.raft.term(at: new[0].index - 1)
     var hasChange = false
     for entry in new {
-      try check(entry, after: previous, by: node.id)
+      try logMatching.observe(
+        SimulatedApplication.digest(entry, after: 0),
+        term: entry.term,
+        index: entry.index,
+        previousTerm: previous,
+        by: node.id
+      )
+      nextIndex = max(nextIndex, Int(entry.index) + 1)
       previous = entry.term
       if entry.isConfChange { hasChange = true }
     }
     if hasChange, node.raft.state == .leader { try checkChanges(&node) }
-  }
-
-  private mutating func check(
-    _ entry: Entry,
-    after previousTerm: UInt64,
-    by id: UInt64
-  ) throws(BrokenRaftLaw) {
-    let digest = SimulatedApplication.digest(entry, after: 0)
-    let new = KnownEntry(term: entry.term, digest: digest, previousTerm: previousTerm)
-    while entries.count < entry.index {
-      entries.append(KnownEntry(term: 0, digest: 0, previousTerm: 0))
-    }
-    let index = Int(entry.index)
-    if index == entries.count { return entries.append(new) }
-    let known: KnownEntry
-    if entries[index].term == entry.term {
-      known = entries[index]
-    } else if entries[index].term == 0 {
-      entries[index] = new
-      return
-    } else if let rival = rivals[entry.index]?.last(where: { $0.term == entry.term }) {
-      known = rival
-    } else {
-      return rivals[entry.index, default: []].append(new)
-    }
-    try checkLaw(
-      .logMatching,
-      known.digest == digest && known.previousTerm == previousTerm,
-      "member \(id) has an entry \(entry.index) of term \(entry.term) that differs from a known "
-        + "one, or follows a different entry"
-    )
   }
 
   /// Checks that a leader appends a membership change only after it has applied the previous one.
@@ -125,17 +101,7 @@ extension Referee {
     _ application: SimulatedApplication,
     of id: UInt64
   ) throws(BrokenRaftLaw) {
-    let index = Int(application.index)
-    while digests.count <= index { digests.append(nil) }
-    guard let known = digests[index] else {
-      digests[index] = application.digest
-      return
-    }
-    try checkLaw(
-      .stateMachineSafety,
-      known == application.digest,
-      "member \(id) applied other entries up to \(index) than another member"
-    )
+    try stateMachineSafety.observe(application.digest, at: application.index, by: id)
   }
 
   /// Checks the membership that a change led to.

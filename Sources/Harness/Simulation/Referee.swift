@@ -10,18 +10,16 @@ struct Referee {
   private(set) var summaries: [RaftSummary?]
   /// Term and last index that each member has confirmed, by position.
   var promises: [EntryID]
-  /// The leaders of all terms, in ascending order of the term.
-  private var leaders: [(term: UInt64, id: UInt64)] = []
+  private var electionSafety = ElectionSafety()
+  private var leaderAppendOnly = LeaderAppendOnly()
+  var logMatching = LogMatching<UInt64>()
+  var stateMachineSafety = StateMachineSafety()
   /// Votes of each member, by position, in the order they were seen.
   var ballots: [[Ballot]]
-  /// Entries seen in any log, by index; only the first one for each index.
-  var entries: [KnownEntry] = []
-  /// Other entries seen at an index, of different terms.
-  var rivals: [UInt64: [KnownEntry]] = [:]
+  /// The index after the highest that any log has had.
+  var nextIndex = 0
   /// The committed entries, by index.
   var commits = [Commit(term: 0, by: 0), Commit(term: 1, by: 1)]
-  /// Digest of the application after each index.
-  var digests: [UInt64?] = [0, 0]
   /// Memberships with the index of the change that led to them, in ascending order.
   var memberships: [(index: UInt64, membership: GroupMembership)]
   /// The votes that each member has received as a candidate, by position.
@@ -39,13 +37,6 @@ struct Referee {
 
   /// Term and index of the snapshot that founding members start from.
   static let founding = EntryID(term: 1, index: 1)
-
-  /// Known facts about an entry.
-  struct KnownEntry {
-    var term: UInt64
-    var digest: UInt64
-    var previousTerm: UInt64
-  }
 
   /// A vote of one member in one term.
   struct Ballot {
@@ -74,7 +65,7 @@ struct Referee {
   var committed: UInt64 { UInt64(commits.count) - 1 }
 
   /// Latest term that had a leader; 0 if there was none.
-  var latestTerm: UInt64 { leaders.last?.term ?? 0 }
+  var latestTerm: UInt64 { electionSafety.leaders.keys.max() ?? 0 }
 
   /// Forgets a member's last state, because it was lost in a crash.
   mutating func forget(_ position: Int) { summaries[position] = nil }
@@ -99,6 +90,12 @@ struct Referee {
     _ position: Int,
     _ members: [SimulatedMember]
   ) throws(BrokenRaftLaw) {
+    if node.raft.state == .leader {
+      let (term, last) = (node.raft.term, node.raft.lastID)
+      try leaderAppendOnly.observe(leader: node.id, in: term, last: (last.term, last.index)) {
+        $1 < node.raft.firstIndex || node.raft.term(at: $1) == $0
+      }
+    }
     let before = summaries[position]
     let now: RaftSummary
     let handedOut: EntryID?
@@ -185,11 +182,7 @@ struct Referee {
     _ node: inout RawNode,
     _ now: RaftSummary
   ) throws(BrokenRaftLaw) {
-    if let other = leaders.last(where: { $0.term == now.term }), other.id != node.id {
-      throw BrokenRaftLaw(.electionSafety, "\(other.id) and \(node.id) lead term \(now.term)")
-    }
-    let position = leaders.lastIndex { $0.term <= now.term }.map { $0 + 1 } ?? 0
-    leaders.insert((now.term, node.id), at: position)
+    try electionSafety.observe(leader: node.id, in: now.term)
     electionCount += 1
     let voters = GroupMembership(node.raft.tracker.config)
     try checkLaw(
@@ -207,16 +200,13 @@ struct Referee {
           + "nothing in term \(now.term)"
       )
     }
-    // A leader of an earlier term may win late; it need not have what later leaders committed.
-    for index in min(node.raft.firstIndex, committed + 1)..<committed + 1
-    where commits[Int(index)].by < now.term {
-      let (term, expected) = (node.raft.term(at: index), commits[Int(index)].term)
-      try checkLaw(
-        .leaderCompleteness,
-        term == expected,
-        "leader \(node.id) of term \(now.term) has an entry of term \(term) at \(index), where "
-          + "one of term \(expected) was committed"
-      )
+    // Compacted entries are covered by a snapshot, whose digest is compared.
+    let uncompacted = (min(node.raft.firstIndex, committed + 1)..<committed + 1).map {
+      index -> LeaderCompleteness.Commit in
+      (commits[Int(index)].term, index, commits[Int(index)].by)
+    }
+    try LeaderCompleteness.observe(leader: node.id, in: now.term, after: uncompacted) {
+      node.raft.term(at: $1) == $0
     }
   }
 }

@@ -62,7 +62,7 @@ extension SimulatedCluster {
   ///
   /// If each append carries a single entry, each entry costs every member a few messages.
   private var messageMax: Int {
-    let entryCount = referee.entries.count + Int(requestCount)
+    let entryCount = referee.nextIndex + Int(requestCount)
     return 8 * members.count * (entryCount + 100)
   }
 

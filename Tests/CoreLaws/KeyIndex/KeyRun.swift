@@ -194,12 +194,16 @@ package struct KeyRun {
   private func equal<Value: Equatable>(
     _ found: Value,
     _ expected: Value,
-    _ subject: @autoclosure () -> String
+    _ subject: @autoclosure () -> String,
+    line: Int = #line
   ) throws {
-    if found != expected { throw Falsified("\(subject()): \(found), expected \(expected)") }
+    if found == expected { return }
+    throw Falsified("\(subject()): \(found), expected \(expected)", line: line)
   }
 
-  private func hold(_ condition: Bool, _ message: @autoclosure () -> String) throws {
-    if !condition { throw Falsified(message()) }
+  private func hold(_ condition: Bool, _ message: @autoclosure () -> String, line: Int = #line)
+    throws
+  {
+    if !condition { throw Falsified(message(), line: line) }
   }
 }

@@ -6,6 +6,11 @@ internal import Simulation
 package enum RaftCatalog {
   /// Laws of raft groups; most have settings that make one kind of trouble likely.
   package static let laws: KeyValuePairs<String, Law> = [
+    "electionSafety": RaftLaws.safety(.electionSafety),
+    "leaderAppendOnly": RaftLaws.safety(.leaderAppendOnly),
+    "logMatching": RaftLaws.safety(.logMatching),
+    "leaderCompleteness": RaftLaws.safety(.leaderCompleteness),
+    "stateMachineSafety": RaftLaws.safety(.stateMachineSafety),
     "contact": ReadQuorumLaws.contact(),
     "follower": ReplicationLaws.follower(),
     "pair": ReplicationLaws.pair(),

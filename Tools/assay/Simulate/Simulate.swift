@@ -46,7 +46,7 @@ extension Command {
       ),
       Example("simulate --raft --nodes 3 --seed 22 --steps 4 --chart", "message by message"),
       Example("simulate --raft --nodes 5 --seeds '0..<9' --steps 200", "many groups"),
-      Example("simulate --raft --seed 7 --steps 300 --html run.html", "a picture of a run"),
+      Example("simulate --raft --seed 11 --steps 300 --html run.html", "a picture of a run"),
       Example("simulate --cluster --seeds '0..<4' --seconds 2", "whole clusters with clients"),
       Example("simulate --cluster --seconds 2 --html run.html", "members, disks and clients"),
       Example(
@@ -151,14 +151,5 @@ extension SimulationReport {
       let lines = shown.traceLines(replay: replay)
       try disk.replace(path, lines.flatMap { Array("\($0)\n".utf8) })
     }
-  }
-}
-
-extension DiskFileSystem {
-  /// Writes a file; replaces the content if it exists.
-  func replace(_ path: String, _ bytes: [UInt8]) throws(FileError) {
-    let file = try exists(path) ? openForWriting(path) : create(path)
-    try file.truncate(to: 0)
-    try file.write(bytes, at: 0)
   }
 }

@@ -8,8 +8,18 @@ final class IndexRun {
     case deletion = "kept deletion"
   }
 
+  /// What only some cases do.
+  enum Freedom: String, CaseIterable {
+    case largeRevisions = "revisions beyond 32 bits"
+    case longTransactions = "a transaction of hundreds of changes"
+    case manyKeys = "hundreds of keys"
+  }
+
+  /// Revisions just before a boundary, where a case may begin; a double can still count at the last.
+  private static let firstRevisions: [(weight: Int, value: Int64)] =
+    [(15, 1)] + [8, 16, 31, 32, 52].map { (1, 1 << $0 - 6) }
   /// The first keys are drawn most often; the many others let a tree split its nodes.
-  private static let keys = ["a", "b", "a/1", "a/2", "ab", "c"] + (10..<90).map { "b\($0)" }
+  private static let keys = ["a", "b", "a/1", "a/2", "ab", "c"] + (10..<900).map { "b\($0)" }
 
   private let part: RevisionIndexLaws.Part
   private let choices: Choices
@@ -20,7 +30,10 @@ final class IndexRun {
   private var history: [String: [IndexRow]] = [:]
   /// The rows that a store would still have, by what the index has told it.
   private var stored: [IndexRow] = []
-  private var current: Int64 = 1
+  private let first: Int64
+  private var current: Int64
+  /// Number of the transactions with hundreds of changes that may still come.
+  private var longCount: Int
   private var compacted: Int64 = 0
 
   init(
@@ -29,22 +42,27 @@ final class IndexRun {
     _ make: @escaping () throws -> any RevisionIndex
   ) throws {
     (self.part, self.choices, self.make, index) = (part, choices, make, try make())
-    keyCount = choices.weighted([(2, 1), (3, 2), (4, 6), (1, Self.keys.count)])
+    longCount = choices.chance(1, in: 25) ? 2 : 0
+    keyCount = choices.weighted([(2, 1), (3, 2), (4, 6), (1, 86), (5 * longCount, Self.keys.count)])
+    first = choices.weighted(Self.firstRevisions)
+    current = first
   }
 
   func run() throws {
     try choices.steps(planned: 24) { _ in
       if part != .reads, compacted < current, choices.chance(1, in: 3) {
-        try compact(at: someRevision(from: compacted + 1))
+        try compact(at: someRevision(from: max(compacted + 1, first)))
       } else if part == .restarts, choices.chance(1, in: 4) {
         try restart()
       } else {
         try change()
       }
-      try read(at: someRevision(from: max(compacted, 1)))
+      try read(at: someRevision(from: max(compacted, first)))
     }
     // A wrong row may show only at a revision or a key that no step has read.
-    for main in max(compacted, 1)...current { try read(from: "a", to: "z", at: main) }
+    for main in max(compacted, first)...current { try read(from: "a", to: "z", at: main) }
+    if current >> 32 > 0 { choices.count(Freedom.largeRevisions.rawValue) }
+    if history.count > 200 { choices.count(Freedom.manyKeys.rawValue) }
   }
 
   private func someKey() -> String { choices.element(of: Self.keys.prefix(keyCount)) }
@@ -83,7 +101,13 @@ final class IndexRun {
   /// Records a transaction; it may change a key several times.
   private func change() throws {
     current += 1
-    let count = choices.weighted([(4, 1), (2, 2), (1, 3), (keyCount > 6 ? 8 : 0, 12)])
+    let count = choices.weighted([
+      (4, 1), (2, 2), (1, 3), (keyCount > 6 ? 8 : 0, 12), (4 * longCount, 300),
+    ])
+    if count > 12 {
+      longCount -= 1
+      choices.count(Freedom.longTransactions.rawValue)
+    }
     for sub in 0..<Int64(count) {
       let key = someKey()
       let old = history[key]?.last.flatMap { $0.isTombstone ? nil : $0 }
@@ -131,7 +155,7 @@ final class IndexRun {
     let doomed = stored.map(\.revision).filter { $0.main <= main && !kept.contains($0) }
     if part == .restarts, choices.bool() {
       // A store deletes rows in the order of their revisions, and a start resumes the compaction.
-      let done = doomed.prefix(doomed.count - choices.int(in: 0...doomed.count))
+      let done = Set(doomed.prefix(doomed.count - choices.int(in: 0...doomed.count)))
       choices.note("\(done.count) of \(doomed.count) compacted rows are deleted")
       stored.removeAll { done.contains($0.revision) }
       try restart()
@@ -141,7 +165,7 @@ final class IndexRun {
         "the rows that stay when the compaction at \(main) is resumed"
       )
     }
-    stored.removeAll { doomed.contains($0.revision) }
+    stored.removeAll { $0.revision.main <= main && !kept.contains($0.revision) }
   }
 
   /// Returns the words for the bug of etcd that drops such a row; empty if there is none.

@@ -61,7 +61,9 @@ public enum RevisionIndexLaws {
   ) -> [CountedLaw] {
     Part.allCases.map { part in
       let events = part.events.map { CountedLaw.Event($0.rawValue) }
-      return CountedLaw(part.rawValue, part.statement, counting: events) { choices in
+      let freedoms = IndexRun.Freedom.allCases.map(\.rawValue)
+      return CountedLaw(part.rawValue, part.statement, counting: events, freedoms: freedoms) {
+        choices in
         var errorReport = { [String]() }
         let run = try IndexRun(part, choices) {
           let (index, report) = try make()

@@ -48,7 +48,7 @@ final class PipedNode: RaftNode {
     } reading: { line in
       // A founder has term 1, so this is no answer of a node.
       _ = (try NodeReady(line), try line.required("term"))
-      return try ProgramNeeds(names: try line.texts("needs"))
+      return try ProgramNeeds(names: try line.texts("needs"), sizes: try line.numbers("sizes"))
     }
   }
 
@@ -65,8 +65,14 @@ struct ProgramNeeds: Sendable {
   var caseLines = false
   /// Whether each link must keep the order of its messages, and never repeat one.
   var orderedLinks = false
+  /// The numbers of nodes with which it can found a group.
+  let sizes: Set<Int>
 
-  init(names: [String]) throws {
+  init(names: [String], sizes: [UInt64]) throws {
+    guard sizes.isEmpty || sizes.contains(3) && sizes.allSatisfy({ 1...5 ~= $0 }) else {
+      throw MalformedLine(description: "`sizes` must have 3, and only numbers from 1 to 5")
+    }
+    self.sizes = sizes.isEmpty ? Set(1...5) : Set(sizes.map(Int.init))
     for name in names {
       switch name {
       case "case": caseLines = true

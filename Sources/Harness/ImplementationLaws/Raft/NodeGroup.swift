@@ -11,6 +11,11 @@ final class NodeGroup {
   var network: NodeNetwork
   /// The node that takes inputs without being asked for its ready; nil for none.
   private(set) var busy: Int?
+  /// Whether each node gets all messages of a round before one `ready`.
+  var batchesRounds = false
+  /// Number of times that a node has got several messages so.
+  private(set) var batchedRoundCount = 0
+  private var isInBatchedRound = false
   private(set) var trace = Trace()
 
   private let start: RaftNodeLaws.Start
@@ -100,9 +105,8 @@ final class NodeGroup {
     for position: Int,
     _ event: @escaping (UInt64) -> Trace.Event
   ) -> () throws -> Void {
-    guard let answer = nodes[position]?.prepare(input, wantsReady: busy != position) else {
-      return {}
-    }
+    let wantsReady = busy != position && !isInBatchedRound
+    guard let answer = nodes[position]?.prepare(input, wantsReady: wantsReady) else { return {} }
     return { [self] in
       trace.note(event(UInt64(position) + 1))
       inputCounts[position] += 1
@@ -212,13 +216,16 @@ final class NodeGroup {
     try give(.transfer(to: heir), to: position) { .transferred($0, to: heir) }
   }
 
-  func compact(_ position: Int) throws {
+  /// Compacts the log of a node, if it has applied more; returns whether it has.
+  @discardableResult
+  func compact(_ position: Int) throws -> Bool {
     let record = referee.records[position]
     guard nodes[position] != nil, busy != position, record.applied > record.disk.snapshot.index
-    else { return }
+    else { return false }
     let snapshot = referee.snapshot(at: record.applied)
     referee.compact(position, to: snapshot)
     try give(.compact(snapshot), to: position) { .compacted($0, snapshot.index) }
+    return true
   }
 
   // MARK: Network
@@ -281,7 +288,14 @@ final class NodeGroup {
   /// Delivers the messages in transit, then their answers, and so on for some rounds.
   func exchangeMessages(rounds: Int) throws {
     for _ in 0..<rounds where !network.transit.isEmpty {
+      // The one answer of a leader to hundreds of messages could be too long for the pipe.
+      isInBatchedRound = batchesRounds && burstRequestCount == 0
       for deliver in exchange(&network.transit, with: []).map(prepareDelivery) { try deliver() }
+      guard exchange(&isInBatchedRound, with: false) else { continue }
+      for position in nodes.indices where position != busy && inputCounts[position] > 0 {
+        if inputCounts[position] > 1 { batchedRoundCount += 1 }
+        try collect(position)
+      }
     }
   }
 

@@ -70,16 +70,14 @@ extension NodeReferee {
       entry.index == last.index + 1 && (last.term...max(last.term, disk.term)).contains(entry.term),
       "node \(id) in term \(disk.term) writes \(entry.text) after \(last.index) of term \(last.term)"
     )
-    let known = entries.updateValue(
-      (entry, last.term),
-      forKey: Place(term: entry.term, number: entry.index)
+    let isNew = try logMatching.observe(
+      entry,
+      term: entry.term,
+      index: entry.index,
+      previousTerm: last.term,
+      by: id
     )
-    try checkLaw(
-      .logMatching,
-      known.map { $0 == (entry, last.term) } ?? true,
-      "node \(id) writes \(entry.text); another log has another one there, or before it"
-    )
-    if known == nil { try checkChange(entry, after: disk, of: id) }
+    if isNew { try checkChange(entry, after: disk, of: id) }
     disk.entries.append(entry)
   }
 
@@ -126,7 +124,11 @@ extension NodeReferee {
         "node \(id) drops the committed \(entry.text)\(cause)"
       )
       guard record.disk.term == term else { continue }
-      try checkLaw(.legalSteps, !before.isLeader, "leader \(id) drops its \(entry.text)\(cause)")
+      try checkLaw(
+        .leaderAppendOnly,
+        !before.isLeader,
+        "leader \(id) drops its \(entry.text)\(cause)"
+      )
       try checkLaw(
         forSnapshot ? .snapshotsKeepLog : .promisesAreDurable,
         entry.term < term,

@@ -39,9 +39,9 @@ struct NodeReferee {
   /// Number of committed entries that have changed the voters.
   private(set) var changeCount = 0
   private let founders: Set<UInt64>
-  /// All entries that any node has written, each with the term of the entry before it.
-  var entries: [Place: (entry: NodeEntry, previousTerm: UInt64)] = [:]
-  private var leaders: [UInt64: UInt64] = [:]
+  var logMatching = LogMatching<NodeEntry>()
+  private var electionSafety = ElectionSafety()
+  private var leaders: [UInt64: UInt64] { electionSafety.leaders }
   /// The voters for each candidate, by term and candidate.
   private var ballots: [Place: Set<UInt64>] = [:]
   /// Terms that a node has left without a vote that was seen; it may have voted in each.
@@ -191,13 +191,9 @@ struct NodeReferee {
   private mutating func checkLeader(_ id: UInt64, _ disk: NodeDisk, after before: Record)
     throws(BrokenRaftLaw)
   {
-    if let other = leaders.updateValue(id, forKey: disk.term) {
-      return try checkLaw(
-        .electionSafety,
-        other == id,
-        "nodes \(other) and \(id) lead term \(disk.term)"
-      )
-    }
+    let isKnown = hasLeader(in: disk.term)
+    try electionSafety.observe(leader: id, in: disk.term)
+    if isKnown { return }
     let unseen = passedTerms.filter { $0.terms.contains(disk.term) }.map(\.id)
     let votes = Set(unseen).union(ballots[Place(term: disk.term, number: id)] ?? [])
     try checkLaw(
@@ -205,12 +201,11 @@ struct NodeReferee {
       memberships(of: disk, after: before).contains { $0 == [id] || $0.hasQuorum(among: votes) },
       "node \(id) leads term \(disk.term), but only \(votes.sorted()) have written a vote for it"
     )
-    for (entry, term) in commits where term < disk.term {
-      try checkLaw(
-        .leaderCompleteness,
-        disk.has(entry),
-        "leader \(id) of term \(disk.term) lacks the committed \(entry.text)"
-      )
+    let committed = commits.map { entry, term -> LeaderCompleteness.Commit in
+      (entry.term, entry.index, term)
+    }
+    try LeaderCompleteness.observe(leader: id, in: disk.term, after: committed) { _, index in
+      disk.has(commits[Int(index) - 2].entry)
     }
   }
 

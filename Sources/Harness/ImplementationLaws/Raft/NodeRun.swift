@@ -7,6 +7,8 @@ struct NodeRun {
   /// The search goes on only from states that leave enough steps.
   private static let visitedStepCount = 45
 
+  private static let (singleNode, burst) = ("a group of one", "a burst of requests")
+
   let group: NodeGroup
   private let choices: Choices
   private let part: RaftNodeLaws.Part
@@ -18,20 +20,24 @@ struct NodeRun {
     _ session: RaftNodeLaws.Session,
     isDrawn: Bool
   ) {
-    (self.part, self.choices, steps) = (part, choices, NodeSteps(part, choices))
+    (self.part, self.choices, steps) = (
+      part, choices, NodeSteps(part, sizes: session.sizes, choices)
+    )
     var settings = part.settings
     settings.isStable = steps.parts.contains(.stability)
     (settings.seed, settings.sendsSingleEntries) = (choices.below(1 << 16), choices.bool())
     let joinerCount = steps.parts.contains(.changes) ? choices.element(of: 0..<steps.nodeCount) : 0
+    let founderCounts = session.sizes.filter { [steps] in $0 >= steps.nodeCount - joinerCount }
     group = NodeGroup(
       settings,
       nodeCount: steps.nodeCount,
-      voterCount: steps.nodeCount - joinerCount,
+      voterCount: founderCounts.min() ?? steps.nodeCount,
       session,
       isDrawn: isDrawn
     )
     group.network.delaysAtPartitions = steps.faults.contains(.delays)
     group.network.repeats = steps.faults.contains(.repeats) && !group.network.isOrdered
+    group.batchesRounds = steps.freedoms.contains(.rounds)
   }
 
   /// Runs the history, and counts what has happened in it.
@@ -50,7 +56,19 @@ struct NodeRun {
     var recovery = NodeRecovery(steps.parts, group)
     try recover(&recovery)
     for event in part.events { choices.count(event.noun, recovery.count(of: event)) }
+    if group.batchedRoundCount > 0 { count(.rounds) }
+    if group.nodes.count == 1 { choices.count(Self.singleNode) }
+    if group.burstRequestCount > 0 { choices.count(Self.burst) }
   }
+
+  /// Returns what only some cases of a law do.
+  static func freedoms(of part: RaftNodeLaws.Part) -> [String] {
+    let compacts = part == .snapshots || part == .together
+    return NodeSteps.Freedom.allCases.filter { $0 != .followersCompact || compacts }.map(\.rawValue)
+      + [singleNode, burst]
+  }
+
+  private func count(_ freedom: NodeSteps.Freedom) { choices.count(freedom.rawValue) }
 
   private func perform(_ step: NodeStep) throws {
     let node = step.node
@@ -65,7 +83,12 @@ struct NodeRun {
     case .heartbeat: for _ in 0...step.other / 2 { try group.tick(node) }
     case .pass: try group.pass(ticks: step.other + 1)
     case .propose: for _ in 0...step.other / 2 { try group.propose(node) }
-    case .crash: group.crash(node)
+    case .crash where steps.freedoms.contains(.blackouts) && step.other > 0:
+      for position in group.nodes.indices { group.crash(position) }
+      count(.blackouts)
+    case .crash:
+      if group.busy == node { count(.pauses) }
+      group.crash(node)
     case .restart: try group.startAll()
     case .burst: try step.burst?.send(to: node, of: group)
     // The one answer of a leader to hundreds of messages could be too long for the pipe.
@@ -105,6 +128,10 @@ struct NodeRun {
   }
 
   private func addLoad() throws {
+    for node in group.nodes.indices
+    where steps.freedoms.contains(.followersCompact) && !group.referee.records[node].isLeader {
+      if try group.compact(node) { count(.followersCompact) }
+    }
     for node in group.nodes.indices where group.referee.records[node].isLeader {
       if steps.loads.contains(.compactions) { try group.compact(node) }
       if steps.loads.contains(.writes) { try group.propose(node) }
@@ -195,6 +222,7 @@ struct NodeRun {
     let (servesWithMajority, first) = (choices.chance(1, in: 3), steps.position())
     group.split(0)
     (group.network.delaysAtPartitions, group.network.repeats) = (false, false)
+    group.batchesRounds = false
     try group.keepBusy(nil)
     if group.burstRequestCount > 0 {
       try disturbCatchUp(of: first, Dice(seed: choices.below(1 << 8)))

@@ -40,10 +40,23 @@ struct NodeSteps {
   /// What leaders get all the time, also while messages are in transit.
   enum Load { case writes, reads, compactions }
 
+  /// What a driver may do, and a random step hardly ever does; a case turns some of it up.
+  enum Freedom: String, CaseIterable {
+    /// A node gets all messages of a round before one `ready`.
+    case rounds = "a round of messages before one ready"
+    /// Followers compact their logs all the time.
+    case followersCompact = "a follower that compacts"
+    /// A crash mostly strikes all nodes.
+    case blackouts = "a restart of all nodes"
+    /// Nodes often take inputs, and may crash, without a `ready`.
+    case pauses = "a crash before a ready"
+  }
+
   private static let slotCount = 5
 
   let faults: Set<Fault>
   let loads: Set<Load>
+  let freedoms: Set<Freedom>
   /// What these faults can do to a single message.
   let fates: [NodeStep.Fate]
   let nodeCount: Int
@@ -55,16 +68,12 @@ struct NodeSteps {
   /// For each set of slots, as bits, the bits of their nodes.
   private let sides: [Int]
 
-  init(_ part: RaftNodeLaws.Part, _ choices: Choices) {
+  init(_ part: RaftNodeLaws.Part, sizes: Set<Int>, _ choices: Choices) {
     let parts = Set(
       part == .together ? choices.swarm(RaftNodeLaws.Part.optional, atLeast: 2) : [part]
     )
     (self.parts, self.choices) = (parts, choices)
-    // Most groups have three or five nodes.
-    var isThere = (0..<3).map { _ in choices.chance(29, in: 30) }
-    isThere.append(choices.chance(3, in: 5))
-    isThere.append(choices.chance(!isThere[3] ? 1 : parts.contains(.changes) ? 15 : 25, in: 30))
-    if !isThere.contains(true) { isThere[0] = true }
+    let isThere = Self.slots(sizes: sizes, hasChanges: parts.contains(.changes), choices)
     nodeCount = isThere.count { $0 }
     let positions = isThere.indices.map { isThere[$0] ? isThere[..<$0].count { $0 } : nil }
     self.positions = positions
@@ -84,6 +93,26 @@ struct NodeSteps {
       (.compactions, parts.contains(.snapshots) ? 2 : 0),
     ]
     loads = Set(odds.filter { choices.chance($0.1, in: 5) }.map(\.0))
+    freedoms = Set(
+      Freedom.allCases.filter {
+        choices.chance($0 != .followersCompact ? 1 : parts.contains(.snapshots) ? 2 : 0, in: 5)
+      }
+    )
+  }
+
+  /// Draws which slots have a node: mostly three or five, and in one case of fifteen a single one.
+  private static func slots(sizes: Set<Int>, hasChanges: Bool, _ choices: Choices) -> [Bool] {
+    var isThere = [choices.chance(29, in: 30), choices.chance(27, in: 30)]
+    isThere.append(choices.chance(isThere[1] ? 29 : 8, in: 30))
+    isThere.append(choices.chance(isThere[1] ? 18 : 2, in: 30))
+    isThere.append(choices.chance(!isThere[3] ? 1 : hasChanges ? 15 : 25, in: 30))
+    // Three nodes are always supported.
+    while case let count = isThere.count(where: { $0 }), !sizes.contains(count),
+      let slot = count < 3 ? isThere.firstIndex(of: false) : isThere.lastIndex(of: true)
+    {
+      isThere[slot].toggle()
+    }
+    return isThere
   }
 
   func next(in group: NodeGroup) -> NodeStep {
@@ -136,8 +165,8 @@ struct NodeSteps {
       case .campaign: isLong ? 1 : 4
       case .heartbeat: 6
       case .propose: 10
-      case .crash: with(.crashes, 3)
-      case .restart: with(.crashes, group.nodes.contains { $0 == nil } ? 12 : 1)
+      case .crash: freedoms.isDisjoint(with: [.blackouts, .pauses]) ? with(.crashes, 3) : 6
+      case .restart: group.nodes.contains { $0 == nil } ? 12 : with(.crashes, 1)
       case .read: of(.reads, 8 * boost)
       case .compact: of(.snapshots, 8) + of(.changes, 3)
       case .add: of(.changes, 6 * boost)
@@ -145,7 +174,7 @@ struct NodeSteps {
       case .transfer: of(.transfers, 8)
       case .deliverOne: with(.reordering, 4)
       case .release: max(with(.delays, 6 * boost), with(.repeats, 6 * boost))
-      case .batch: with(.batches, 2)
+      case .batch: freedoms.contains(.pauses) ? 10 : with(.batches, 2)
       case .pass: with(.timeouts, 2)
       }
     // About one case in 25 gets a first burst, and then further ones are likely.
@@ -163,6 +192,7 @@ struct NodeSteps {
       // A node that leads again may still have state, and get messages, of its earlier term.
       return record.hasLed ? 20 : 10
     case .campaign, .restart, .deliverOne, .batch, .pass: return 1
+    case .crash where node == group.busy: return 10
     case .crash, .compact, .release: return record.isLeader ? 5 : 1
     // Only a leader that was deposed without knowing it can give a stale answer.
     case .read where record.isLeader && node != group.leader: return 48

@@ -18,6 +18,8 @@ public enum RaftNodeLaws {
     package var start: Start
     /// Whether it needs links that keep order and never repeat.
     var hasOrderedLinks: Bool
+    /// The numbers of nodes with which it can found a group; 3 is among them.
+    var sizes = Set(1...5)
     /// Returns the end of what it has printed as errors.
     var errorReport: () -> [String] = { [] }
   }
@@ -89,7 +91,12 @@ public enum RaftNodeLaws {
       let counted = events.map {
         CountedLaw.Event($0.noun, fromCases: $0 == .overwriting ? 100 : 1)
       }
-      return CountedLaw(rawValue, statement, counting: counted) {
+      return CountedLaw(
+        rawValue,
+        statement,
+        counting: counted,
+        freedoms: NodeRun.freedoms(of: self)
+      ) {
         for part in self == .together ? Self.optional : [self] {
           guard case .success(let session) = Result(catching: session) else { return nil }
           if let lack = NodeRecovery.lack(of: part, session) { return lack }
@@ -103,7 +110,7 @@ public enum RaftNodeLaws {
         choices.note(
           (chart().lines(rowMax: Self.rowMax) + session.errorReport()).joined(separator: "\n")
         )
-        throw error is BrokenRaftLaw ? Falsified("\(error)") : error
+        throw (error as? BrokenRaftLaw).map { Falsified("\($0)", kind: $0.kind) } ?? error
       }
     }
 
@@ -192,6 +199,7 @@ public enum RaftNodeLaws {
       return Session(
         start: { PipedNode($0, $1, pipe) },
         hasOrderedLinks: needs.orderedLinks,
+        sizes: needs.sizes,
         errorReport: pipe.errorReport
       )
     }

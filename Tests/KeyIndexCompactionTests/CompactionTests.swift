@@ -4,6 +4,10 @@ internal import PropertyTesting
 import TestRunning
 internal import Testing
 
+/// The index is held to `KeyModel`, which keeps every change of a key in a list and never compacts.
+///
+/// The model is in `Tests/CoreLaws/KeyIndex/KeyModel.swift`, and each check beside it in `KeyRun.swift`.
+/// `Tools/mutants index` shows which bugs each law catches.
 @Suite(.deadline)
 struct `keyIndex compaction` {
   @Test func `a compaction changes no read from its revision on, and leaves what reads can find`()

@@ -51,11 +51,10 @@ struct `raft safety and liveness` {
     try RaftLaws.quorums().sample()
   }
 
-  @Test(
-    arguments: RaftCatalog.laws.filter {
-      $0.value.reaching.isEmpty && $0.value.statement.contains("through faults")
-    }.map(\.key)
-  )
+  @Test(arguments: [
+    "preVotes", "impatience", "changes", "impatientChanges", "smallAppends", "fullWindow",
+    "leaseReads",
+  ])
   func `a group keeps the laws of raft under each kind of trouble`(name: String) throws {
     let law = try #require(RaftCatalog.laws.first { $0.key == name }).value
     try law.sample()
