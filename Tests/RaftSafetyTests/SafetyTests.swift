@@ -12,7 +12,7 @@ import Testing
 /// `Tools/mutants raft` shows that each catches the bug that is named above it.
 @Suite(.deadline)
 struct `raft safety` {
-  /// §5.2. Bug: `votesTwice`.
+  /// §5.2. Bug: `countsRefusalAsVote`.
   @Test func `Election Safety: no term has two leaders`() throws {
     try RaftLaws.safety(.electionSafety).sample()
   }

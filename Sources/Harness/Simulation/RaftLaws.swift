@@ -41,14 +41,22 @@ package enum RaftLaws {
   }
 
   /// Returns the law that one property holds through faults, with no other law to speak first.
+  ///
+  /// A case has faults of any kind, or only those that give a term two candidates, or a log a tail
+  /// that no later leader has.
   package static func safety(_ property: RaftLaw) -> Law {
-    Law("\(property.rawValue): \(property.statement)", cases: 1000) { choices in
-      var cluster = try SimulatedCluster(ClusterSettings(choices))
+    let rivals: [ClusterStride] = [.electPartly, .proposePartly, .release]
+    let tails: [ClusterStride] = [.propose, .elect, .isolate, .heal]
+    return Law(property.statement, cases: 1000) { choices in
+      var settings = ClusterSettings()
+      settings.scene = choices.weighted([(1, []), (1, rivals), (2, tails)])
+      if settings.scene.isEmpty { settings = ClusterSettings(choices) }
+      var cluster = try SimulatedCluster(settings)
       choices.note(cluster.startTrace())
       // The other two end a run that would never end.
       try RaftLaw.$judged.withValue([property, .boundedMessages, .liveness]) {
         do {
-          try choices.steps(0...60) { _ in
+          try choices.steps(planned: 60) { _ in
             defer { show(&cluster, choices) }
             try cluster.stride(choices)
           }
