@@ -253,7 +253,7 @@ let package = Package(
     tool(
       "benchmarks",
       member + directory + [
-        "ImplementationLaws", "PropertyTesting", "Replay", "Simulation", "SystemIO",
+        "AssayKit", "ImplementationLaws", "PropertyTesting", "Replay", "Simulation", "SystemIO",
       ],
       exclude: ["go"]
     ),

@@ -45,7 +45,8 @@ def damage(data: str, zeroed: str, truncated: str) -> None:
             file.write(bytes(PAGE_BYTES))
     last = max(name for name in os.listdir(os.path.join(data, "member/wal")) if name.endswith(".wal"))
     with open(linked_copy(data, truncated, "member/wal/" + last), "r+b") as file:
-        file.truncate(len(file.read().rstrip(b"\0")) // 2)
+        # In pieces, because the peak memory of this process would count for each child.
+        file.truncate(sum(PAGE_BYTES for page in iter(lambda: file.read(PAGE_BYTES), b"") if any(page)) // 2)
 
 
 def rows(assay: str, data: str, folder: str) -> list[Row]:
@@ -53,7 +54,7 @@ def rows(assay: str, data: str, folder: str) -> list[Row]:
     zeroed, truncated, backup, new = (os.path.join(folder, name) for name in ("zeroed", "cut", "backup.db", "new"))
     damage(data, zeroed, truncated)
     subprocess.run([assay, "backup", data, backup], check=True, stdout=subprocess.DEVNULL)
-    etcdutl = binary("3.5.1", "etcdutl")
+    etcdutl, kit = binary("3.5.1", "etcdutl"), [os.path.join(os.path.dirname(assay), "benchmarks"), "kit"]
     status, copy, restore, healthy = "etcdutl snapshot status", "cp -a, sync", "etcdutl snapshot restore", "verify"
     return [
         Row(status, [etcdutl, "snapshot", "status", os.path.join(data, "member/snap/db")]),
@@ -75,22 +76,30 @@ def rows(assay: str, data: str, folder: str) -> list[Row]:
         Row("digest", [assay, "digest", data, new], status, 1),
         Row("backup", [assay, "backup", data, new], copy, 1),
         Row("restore", [assay, "restore", backup, "--data-dir", new], restore, 0.7),
+        Row("AssayKit verify", [*kit, "verify", data], status, 0.5),
+        Row("AssayKit planRepair", [*kit, "planRepair", zeroed], healthy, 2),
+        Row("AssayKit digest", [*kit, "digest", data], status, 1),
+        Row("AssayKit forEachRow", [*kit, "forEachRow", data], status, 1),
+        Row("AssayKit forEachRecord", [*kit, "forEachRecord", data], status, 1),
     ]
 
 
-def bench_verbs(assay: str, measure: Measure, rounds: int) -> list[str]:
-    """Prints a table for 12,000 and one for 120,000 objects, and returns the aims that the larger one misses."""
+def bench_verbs(assay: str, measure: Measure, rounds: int, other: str | None) -> list[str]:
+    """Prints a table for 12,000 and one for 120,000 objects, or one for another member.
+
+    Returns the aims that the last one misses.
+    """
     missed: list[str] = []
-    for scale in (1, 10):
-        data, missed = directory(config_maps, scale), []
-        with tempfile.TemporaryDirectory(dir=os.path.dirname(data)) as folder:
-            table = rows(assay, data, folder)
+    for data in [other] if other else [directory(config_maps, scale) for scale in (1, 10)]:
+        missed = []
+        with tempfile.TemporaryDirectory(dir=os.path.dirname(os.path.abspath(data))) as folder:
+            table = [row for row in rows(assay, data, folder) if not (other and row.name.startswith("kube"))]
             runs: dict[str, list[tuple[float, int, int, float]]] = {row.name: [] for row in table}
             for row in table * rounds:
                 os.sync()
                 runs[row.name].append(measure(row.command))
                 subprocess.run(["rm", "-rf", os.path.join(folder, "new")], check=True)
-        print(f"{f'{12_000 * scale:,} OBJECTS':<26}{'SECONDS':>8}{'PROCESSOR':>10}{'PEAK MB':>8}{'RATIO':>7}{'AIM':>5}  TO")
+        print(f"{os.path.basename(data):<26}{'SECONDS':>8}{'PROCESSOR':>10}{'PEAK MB':>8}{'RATIO':>7}{'AIM':>5}  TO")
         for row in table:
             seconds, _, status, processor = min(runs[row.name])
             peak = max(run[1] for run in runs[row.name])

@@ -11,6 +11,7 @@
 //     benchmarks replay COUNT         applies a log of COUNT puts, on one core and in memory
 //     benchmarks simulate COUNT       COUNT steps of simulated raft groups, with all laws checked
 //     benchmarks pipe COUNT COMMAND   COUNT raft messages through a program of `assay raft check`
+//     benchmarks kit CALL DIR         one call of AssayKit, such as verify, on a member
 //
 // Each result is a line with tabs: name, operations, seconds, checksum. Equal checksums mean that two
 // programs did the same work.
@@ -35,8 +36,10 @@ do {
   case ("replay", 2) where count > 0: try ReplayBench.run(count)
   case ("simulate", 2) where count > 0: SimulationBench.run(count)
   case ("pipe", 3) where count > 0: try PipeBench.run(count, program: last)
+  case ("kit", 3) where KitBench(rawValue: words[1]) != nil:
+    try KitBench(rawValue: words[1])?.run(on: last)
   default:
-    let verbs = "raft|index|engine|commits|log|syncs|mvcc|replay|simulate|pipe"
+    let verbs = "raft|index|engine|commits|log|syncs|mvcc|replay|simulate|pipe|kit"
     let usage = "usage: benchmarks \(verbs) COUNT [FILE]\n"
     _ = StandardStream.error.write(Array(usage.utf8))
     ThisProcess.exit(16)
