@@ -102,6 +102,15 @@ struct `what repair makes of lost pages` {
     )
   }
 
+  /// The ledger's last write has revision 249, and the tree and the WAL end at revision 217.
+  @Test func `a free page that a restored member has written is not taken for the backup's`() throws
+  {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/restored-leaf.tar.gz"))'")
+    #expect(try desk.run("assay verify leaf").status == 4)
+    let plan = try desk.run("assay repair leaf")
+    #expect(plan.status == 4 && plan.output.contains("LOSES "), "\(plan.output)")
+  }
+
   @Test func `values that are written again do not hide the state before a real power cut`() throws
   {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/repeated-values.tar.gz"))'")

@@ -90,6 +90,30 @@ extension SourceReader {
     return deleted
   }
 
+  /// Returns those of some free pages that a restored member has written itself.
+  ///
+  /// They have its newest put or a later row, which no page of the backup can have. One put that is
+  /// also in the WAL may be a retry of the backup's last write, so the one before must be there too.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func pagesWrittenSinceRestore(among pages: [UInt64]) throws -> [UInt64] {
+    guard report?.parts?.wal?.isRestored == true, let index = consistentIndex,
+      case let log = try log(), log.runs.count == 1, log.entry(at: 1) != nil
+    else { return [] }
+    let logged = Set(log.writes.filter { $0.index <= index && $0.kind == .put }.map(\.content))
+    let tree = try rows().rows
+    guard let newest = tree.last(where: { $0.isReached && $0.isPut }),
+      let before = tree.last(where: { $0.isReached && $0.isPut && $0.sum.main < newest.sum.main }),
+      logged.isSuperset(of: [newest.content, before.content]), newest.content != before.content
+    else { return [] }
+    let own = Dictionary(
+      tree.filter { $0.isReached && $0.revision >= newest.revision }.map {
+        ($0.revision, $0.content)
+      }
+    ) { first, _ in first }
+    return try pages.filter { try rows(on: [$0]).contains { own[$0.revision] == $0.content } }
+  }
+
   /// Returns the later rows on some free pages that the unapplied entries cannot have made.
   ///
   /// - Parameter pages: Their numbers.

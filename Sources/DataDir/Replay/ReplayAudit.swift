@@ -253,11 +253,15 @@ package struct ReplayAudit<Runner: WorkRunner> {
       $0.severity == .error && [.bolt, .mvcc].contains($0.problem.layer)
     }
     guard let backend = report.parts?.backend, let first = backend.newerOrphans.first,
-      let wal = report.parts?.wal, !backend.mayHaveRowsOfSender(wal),
+      let wal = report.parts?.wal, wal.isRestored || !backend.mayHaveRowsOfSender(wal),
       errors.allSatisfy({ $0.problem == .orphanRows }),
       let member = try reader(of: report)
     else { return [] }
-    let rows = try member.unexplainedRows(on: backend.newerOrphans.map(\.page))
+    var pages = backend.newerOrphans.map(\.page)
+    if backend.mayHaveRowsOfSender(wal) {
+      pages = try member.pagesWrittenSinceRestore(among: pages)
+    }
+    let rows = try member.unexplainedRows(on: pages)
     let index = rows.compactMap(\.index).min()
     guard let last = rows.map(\.revision).max(), errors.isEmpty || index != nil else { return [] }
     let bucket = EtcdBucket.key.rawValue
