@@ -12,27 +12,27 @@ import Testing
 /// `Tools/mutants raft` shows that each catches the bug that is named above it.
 @Suite(.deadline)
 struct `raft safety` {
-  /// §5.2. Bug: `countsRefusalAsVote`.
+  /// §5.2; it catches `countsRefusalAsVote`.
   @Test func `Election Safety: no term has two leaders`() throws {
     try RaftLaws.safety(.electionSafety).sample()
   }
 
-  /// §5.3. Bug: `leaderTakesOldAppend`.
+  /// §5.3; it catches `leaderTakesOldAppend`.
   @Test func `Leader Append-Only: as long as a member leads, its log only grows`() throws {
     try RaftLaws.safety(.leaderAppendOnly).sample()
   }
 
-  /// §5.3. Bug: `ignoresPreviousTerm`.
+  /// §5.3; it catches `ignoresPreviousTerm`.
   @Test func `Log Matching: two logs that share an entry are equal up to it`() throws {
     try RaftLaws.safety(.logMatching).sample()
   }
 
-  /// §5.4. Bug: `votesForStaleLog`.
+  /// §5.4; it catches `votesForStaleLog`.
   @Test func `Leader Completeness: a leader has all that earlier terms have committed`() throws {
     try RaftLaws.safety(.leaderCompleteness).sample()
   }
 
-  /// §5.4.3. Bug: `commitsOwnStaleTail`.
+  /// §5.4.3; it catches `commitsOwnStaleTail`.
   @Test func `State Machine Safety: no two members apply different entries at one index`() throws {
     try RaftLaws.safety(.stateMachineSafety).sample()
   }

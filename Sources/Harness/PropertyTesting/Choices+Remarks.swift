@@ -88,7 +88,9 @@ public struct Falsified: Error, Equatable, CustomStringConvertible {
   /// The check that has failed.
   package let kind: String
 
-  /// Creates the error. A case is shrunk only to those that fail at the same file and line.
+  /// Creates the error.
+  ///
+  /// A case is shrunk only to those that fail at the same file and line.
   public init(_ message: String, fileID: String = #fileID, line: Int = #line) {
     self.init(message, kind: "\(fileID):\(line)")
   }

@@ -93,7 +93,9 @@ struct DissentClause {
   }
 
   /// Without a copy that shows the cut, a database of another history has the same signs as one on
-  /// which etcd has skipped entries. Only a row that the WAL puts ties it to that WAL.
+  /// which etcd has skipped entries.
+  ///
+  /// Only a row that the WAL puts ties it to that WAL.
   private func skippedEntries() -> [Objection] {
     guard let indexes = pool.own.resumption?.unprovenIndexes else { return [] }
     let skipped = Objection(.mayBeLost, .skippedEntries(indexes))

@@ -79,7 +79,9 @@ package enum LeaderCompleteness {
   /// An entry, with the term of the leader that has committed it.
   package typealias Commit = (term: UInt64, index: UInt64, committedIn: UInt64)
 
-  /// A member is elected. One that wins an old term late need not have what later terms committed.
+  /// A member is elected.
+  ///
+  /// One that wins an old term late need not have what later terms committed.
   package static func observe(
     leader: UInt64,
     in term: UInt64,
