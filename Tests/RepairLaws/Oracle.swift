@@ -151,17 +151,13 @@ struct Oracle {
 
   /// Whether the database is of another history, and nothing in the WAL can show that.
   ///
-  /// It has an alarm, for which etcd would have refused every put of a WAL that begins later than the
-  /// cluster. Or it is ahead of the WAL, and has each of its values that auth cannot have refused, or a
+  /// It is ahead of the WAL, and has each of its values that auth cannot have refused, or a
   /// compaction have left an equal one of.
   var isForeignDatabaseUnseen: Bool {
     let database = files.readable("m1/member/snap/db")
     guard hasForeignDatabase else { return false }
     let index = Traces.consistentIndexes(in: database).max() ?? 0
-    guard index > traces.entries.max() ?? 0 else {
-      let state = files.copiedBackup.flatMap { trial.cluster.ledgers[$0]?.state } ?? [:]
-      return !beginsWithFirstWrite && state.keys.contains { $0.bucket == .alarm }
-    }
+    guard index > traces.entries.max() ?? 0 else { return false }
     let puts = ledger.writes.flatMap { write in
       write.items.compactMap { item in write.state[item].map { item.name + $0.bytes } }
     }
