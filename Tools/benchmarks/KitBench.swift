@@ -1,6 +1,6 @@
 internal import AssayKit
 
-/// The calls of `AssayKit` that read a whole member, as a program of somebody else makes them.
+/// Times the public calls of `AssayKit` that read a whole data directory.
 enum KitBench: String {
   case verify, planRepair, digest, forEachRow, forEachRecord
 

@@ -78,7 +78,7 @@ package struct JSONWriter: Sendable {
     quote(text)
   }
 
-  /// Writes a member whose value is bytes in base64, as etcdctl does.
+  /// Writes a field with its bytes encoded in base64, as etcdctl does.
   package mutating func base64(_ name: String, _ value: [UInt8]) {
     key(name)
     beginValue()

@@ -131,7 +131,7 @@ extension Verification {
   /// The files with which `assay recover` has marked the data directories.
   package var recoveryMarks: [String] { work.marks }
 
-  /// Takes the all-clear back if a running member has no leader, which no file shows.
+  /// Reports an outage if a running member has no leader; the files cannot show that.
   ///
   /// - Parameter lacksLeader: Asks a member. It is not called if the report has an error or a plan.
   package mutating func checkLeaders(_ lacksLeader: (RunningServer) -> Bool) {

@@ -90,10 +90,10 @@ extension SourceReader {
     return deleted
   }
 
-  /// Returns those of some free pages that a restored member has written itself.
+  /// Returns the given free pages that were written after the restore, and are not from the backup.
   ///
-  /// They have its newest put or a later row, which no page of the backup can have. One put that is
-  /// also in the WAL may be a retry of the backup's last write, so the one before must be there too.
+  /// Such a page has the newest put of the database, or a later row. The WAL must contain the last two
+  /// puts: a single one could be a client's retry of the last write in the backup.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func pagesWrittenSinceRestore(among pages: [UInt64]) throws -> [UInt64] {

@@ -20,7 +20,7 @@ package struct CountedLaw: Sendable {
   package let law: Law
   /// The events that its cases count.
   package let events: [Event]
-  /// What the driver does only in some cases, as they count it.
+  /// Names of rare driver behaviors; a verdict lists those that no case has reached.
   package let freedoms: [String]
   /// Returns why the code seems to lack the feature that the law is about; nil if it may have it.
   package let lack: @Sendable () -> String?

@@ -23,7 +23,7 @@ package struct CheckEnvironment {
   package var watchdog: Watchdog?
   /// Whether a signal has asked the run to end.
   package var isInterrupted: () -> Bool = { false }
-  /// The command that runs tests, before its `--filter`.
+  /// The test command that a failure prints; `--filter` is appended to it.
   package var testCommand = "swift test --disable-xctest"
   /// Sets what is printed if the running case traps.
   var printAtTrap: ((String) -> Void)?

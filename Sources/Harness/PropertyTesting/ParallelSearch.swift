@@ -32,7 +32,7 @@ package final class ParallelSearch: Sendable {
     jobs.reduce(0) { $0 + $1.search.withLock { $0.counts[event] ?? 0 } }
   }
 
-  /// Tries cases until there are so many in all, the time is over, a signal comes, or one fails.
+  /// Tries cases until `total` is reached, the time is over, a signal comes, or a case fails.
   ///
   /// - Returns: The failing case, shrunk for at most `shrinkSeconds`; nil if none has failed.
   package func run(upTo total: Int, seconds: Double, shrinkSeconds: Double) -> Find? {

@@ -40,10 +40,10 @@ package enum RaftLaws {
     }
   }
 
-  /// Returns the law that one property holds through faults, with no other law to speak first.
+  /// Returns a law that checks only one safety property under faults.
   ///
-  /// A case has faults of any kind, or only those that give a term two candidates, or a log a tail
-  /// that no later leader has.
+  /// A case has any faults, or only those that cause competing candidates, or only those that leave
+  /// uncommitted entries in the log of an old leader.
   package static func safety(_ property: RaftLaw) -> Law {
     let rivals: [ClusterStride] = [.electPartly, .proposePartly, .release]
     let tails: [ClusterStride] = [.propose, .elect, .isolate, .heal]
@@ -53,7 +53,7 @@ package enum RaftLaws {
       if settings.scene.isEmpty { settings = ClusterSettings(choices) }
       var cluster = try SimulatedCluster(settings)
       choices.note(cluster.startTrace())
-      // The other two end a run that would never end.
+      // The other two checks stay on, because they stop endless runs.
       try RaftLaw.$judged.withValue([property, .boundedMessages, .liveness]) {
         do {
           try choices.steps(planned: 60) { _ in

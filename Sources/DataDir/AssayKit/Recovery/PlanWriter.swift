@@ -183,7 +183,7 @@ struct PlanWriter {
       + site.lossOfUnloggedRows
   }
 
-  /// Asks the proof whether the newest member that goes on has all that the other files show.
+  /// Checks with the proof that the most up-to-date kept member has all data of the other files.
   ///
   /// If a repair gives it the rest, that becomes a step.
   ///

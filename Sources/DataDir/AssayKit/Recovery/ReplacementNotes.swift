@@ -8,9 +8,9 @@ package import Environment
 package struct ReplacementNotes: Equatable, JSONRecord {
   /// The id of the cluster.
   package var clusterID: UInt64 = 0
-  /// The id that is removed; 0 if the cluster had removed it before.
+  /// The old member ID; 0 if the cluster had already removed that member.
   package var oldID: UInt64 = 0
-  /// The id that was added; 0 until then.
+  /// The new member ID; 0 until the member is added.
   package var newID: UInt64 = 0
   /// The name of the member.
   package var name = ""

@@ -6,7 +6,7 @@ internal import Environment
 internal import Findings
 internal import SchemaFormat
 
-/// The signs of an outage or an interrupted recovery, beside which sound files are no all-clear.
+/// Signs of an outage or an interrupted recovery, which are errors even if the files are intact.
 struct UnfinishedWork: Sendable {
   /// The files with which `assay recover` has marked data directories.
   private(set) var marks: [String] = []

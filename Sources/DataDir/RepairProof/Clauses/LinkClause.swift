@@ -74,7 +74,7 @@ struct LinkClause {
 
   /// Whether the result may continue the history that the member left when it was restored.
   ///
-  /// That is so if the member was restored and has no WAL entries, the base shows no restore, and
+  /// This is true if the member was restored and has no WAL entries, the base shows no restore, and
   /// the result has later revisions than the member's database.
   ///
   /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or

@@ -8,14 +8,14 @@ final class IndexRun {
     case deletion = "kept deletion"
   }
 
-  /// What only some cases do.
+  /// Large inputs that only some cases have.
   enum Freedom: String, CaseIterable {
     case largeRevisions = "revisions beyond 32 bits"
     case longTransactions = "a transaction of hundreds of changes"
     case manyKeys = "hundreds of keys"
   }
 
-  /// Revisions just before a boundary, where a case may begin; a double can still count at the last.
+  /// First revisions of a case: 1, or just below a power of two that a double holds exactly.
   private static let firstRevisions: [(weight: Int, value: Int64)] =
     [(15, 1)] + [8, 16, 31, 32, 52].map { (1, 1 << $0 - 6) }
   /// The first keys are drawn most often; the many others let a tree split its nodes.

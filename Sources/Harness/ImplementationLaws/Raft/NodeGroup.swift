@@ -13,7 +13,7 @@ final class NodeGroup {
   private(set) var busy: Int?
   /// Whether each node gets all messages of a round before one `ready`.
   var batchesRounds = false
-  /// Number of times that a node has got several messages so.
+  /// Number of times that a node has got several messages before one `ready`.
   private(set) var batchedRoundCount = 0
   private var isInBatchedRound = false
   private(set) var trace = Trace()
@@ -216,7 +216,7 @@ final class NodeGroup {
     try give(.transfer(to: heir), to: position) { .transferred($0, to: heir) }
   }
 
-  /// Compacts the log of a node, if it has applied more; returns whether it has.
+  /// Compacts a node's log up to its applied index; returns false if there is nothing to compact.
   @discardableResult
   func compact(_ position: Int) throws -> Bool {
     let record = referee.records[position]

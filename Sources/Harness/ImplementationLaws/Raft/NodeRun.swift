@@ -61,7 +61,7 @@ struct NodeRun {
     if group.burstRequestCount > 0 { choices.count(Self.burst) }
   }
 
-  /// Returns what only some cases of a law do.
+  /// Returns the names of the rare driver behaviors that a law can reach.
   static func freedoms(of part: RaftNodeLaws.Part) -> [String] {
     let compacts = part == .snapshots || part == .together
     return NodeSteps.Freedom.allCases.filter { $0 != .followersCompact || compacts }.map(\.rawValue)

@@ -40,13 +40,13 @@ struct NodeSteps {
   /// What leaders get all the time, also while messages are in transit.
   enum Load { case writes, reads, compactions }
 
-  /// What a driver may do, and a random step hardly ever does; a case turns some of it up.
+  /// Legal driver behavior that random steps rarely produce; each case makes some of it frequent.
   enum Freedom: String, CaseIterable {
     /// A node gets all messages of a round before one `ready`.
     case rounds = "a round of messages before one ready"
-    /// Followers compact their logs all the time.
+    /// Followers compact their logs in every step.
     case followersCompact = "a follower that compacts"
-    /// A crash mostly strikes all nodes.
+    /// Most crashes stop all nodes at once.
     case blackouts = "a restart of all nodes"
     /// Nodes often take inputs, and may crash, without a `ready`.
     case pauses = "a crash before a ready"

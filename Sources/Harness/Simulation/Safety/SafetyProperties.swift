@@ -81,7 +81,7 @@ package enum LeaderCompleteness {
 
   /// A member is elected.
   ///
-  /// One that wins an old term late need not have what later terms committed.
+  /// A leader that wins an old term late need not have the entries of later terms.
   package static func observe(
     leader: UInt64,
     in term: UInt64,

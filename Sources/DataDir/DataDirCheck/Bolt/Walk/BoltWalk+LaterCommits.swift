@@ -46,7 +46,7 @@ extension BoltWalk {
     return finding
   }
 
-  /// Returns the marks of all root pages in the file, if its tree is damaged.
+  /// Returns the index and compact revision of each root page; none if the tree is intact.
   ///
   /// It also notes the last row on an overflow page: without a root page there is no tree of rows,
   /// and so no search for orphans.
