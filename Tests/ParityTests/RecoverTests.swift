@@ -96,6 +96,14 @@ struct RecoverTests {
     try expectRecovery(by: try command(for: "m3") + " --yes")
   }
 
+  @Test func `a run that stops before its first mark leaves no notes behind the next one`() throws {
+    try cluster.succeed("stop m3 && rm -r m3/member && mkdir bad && ln -s /bin/false bad/touch")
+    let line = try command(for: "m3") + " --yes"
+    try #require(try cluster.run("PATH=$PWD/bad:$PATH \(line)").status == 4)
+    try cluster.succeed("ls state/assay/*/notes.json")
+    try expectRecovery(by: line)
+  }
+
   @Test func `a member is replaced beside two that have one name`() throws {
     try cluster.succeed(
       "for n in m1 m2; do stop $n && sed -i /^ETCD_NAME/d $n.env && start $n; done"
@@ -130,6 +138,8 @@ struct RecoverTests {
       let run = try cluster.run(line)
       #expect(run.status == 4 && run.output.contains("m1 has no leader"), "\(run)")
     }
+    let far = try cluster.run("assay verify -v \(cluster.remotePaths.prefix { $0 != " " })")
+    #expect(far.output.contains("whether it has a leader: it could not be asked"), "\(far)")
     let run = try cluster.run(try command(for: "m1 --alone") + " --yes")
     try #require(run.status == 1, "\(run)")
     try cluster.succeed("ctl m1 put k1 v && assay verify m1")

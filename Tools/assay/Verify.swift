@@ -76,7 +76,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
     options,
     page: arguments.text(html)
   )
-  result.checkLeaders(LeaderCheck(output: output).lacksLeader)
+  result.checkLeaders(LeaderCheck(output: output).hasLeader)
   for remark in (arguments.has(.quiet) ? [] : result.notes) + result.remarks {
     output.remark("assay verify: \(remark)")
   }

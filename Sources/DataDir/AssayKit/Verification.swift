@@ -133,10 +133,18 @@ extension Verification {
 
   /// Reports an outage if a running member has no leader; the files cannot show that.
   ///
-  /// - Parameter lacksLeader: Asks a member. It is not called if the report has an error or a plan.
-  package mutating func checkLeaders(_ lacksLeader: (RunningServer) -> Bool) {
+  /// - Parameter hasLeader: Asks a member; nil without an answer. It is not called if the report has
+  ///   an error or a plan.
+  package mutating func checkLeaders(_ hasLeader: (RunningServer) -> Bool?) {
     guard isSound, plan.options.isEmpty else { return }
-    work.leaderless = work.running.filter(lacksLeader).map(\.path)
+    let answers = work.running.map { (path: $0.path, hasLeader: hasLeader($0)) }
+    work.leaderless = answers.filter { $0.hasLeader == false }.map(\.path)
+    for position in reports.indices
+    where reports[position].isRunning && reports[position].parts?.needsOthers == true
+      && !answers.contains(where: { $0.path == reports[position].path && $0.hasLeader != nil })
+    {
+      reports[position].addUnproven("whether it has a leader: it could not be asked")
+    }
     guard !work.leaderless.isEmpty else { return }
     plan.summary =
       "Start the other members, and check that they reach each other. If they do not start, verify "

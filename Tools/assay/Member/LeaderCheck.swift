@@ -8,8 +8,8 @@ struct LeaderCheck {
 
   let output: Output
 
-  /// Returns whether the member says that it has none; false if it cannot be asked.
-  func lacksLeader(_ server: RunningServer) -> Bool {
+  /// Returns whether the member says that it has one; nil if it cannot be asked.
+  func hasLeader(_ server: RunningServer) -> Bool? {
     var connection = ParsedArguments()
     for option in Option.connection {
       let prefix = "--\(option.name)="
@@ -20,16 +20,16 @@ struct LeaderCheck {
     let usable = server.clientURLs.filter {
       !$0.hasPrefix("https:") || !server.certificateOptions.isEmpty
     }
-    guard let url = usable.first else { return false }
+    guard let url = usable.first else { return nil }
     let host = ThisHost(connection, output)
     let cluster = RunningCluster(id: nil, endpoints: [url], from: host)
     let end = host.seconds + Double(Self.electionSecondsMax)
     while case .success(.success(let status)) = Result(catching: { try cluster.status(at: url) }),
-      status.header?.memberID == server.id, status.leader == 0
+      status.header?.memberID == server.id
     {
-      guard host.seconds < end else { return true }
+      guard status.leader == 0, host.seconds < end else { return status.leader != 0 }
       host.sleep(milliseconds: 250)
     }
-    return false
+    return nil
   }
 }

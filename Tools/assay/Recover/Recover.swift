@@ -57,9 +57,12 @@ private func recoverPaths(_ arguments: ParsedArguments, _ output: Output) throws
   let given = arguments.all(.verifiedPaths)
   let paths = [try DiskFileSystem().realPath(".")] + given
   // A step of an earlier run may still move the files, so they are not verified before it is looked for.
-  if let earlier = try NotesFolder.find(by: marks(in: given)) ?? NotesFolder.findEnded(on: paths) {
+  if let earlier = try NotesFolder.find(by: marks(in: given)) {
     return try goOn(with: earlier, arguments, output)
   }
+  // After a kill that left no mark, the same command must not restore a second time.
+  let unmarked = try NotesFolder.find(on: paths)
+  if let unmarked, unmarked.notes.hasEnded { return try goOn(with: unmarked, arguments, output) }
   let result = try verification(arguments, output)
   if let earlier = try NotesFolder.find(by: result.recoveryMarks) {
     return try goOn(with: earlier, arguments, output)
@@ -95,7 +98,8 @@ private func recoverPaths(_ arguments: ParsedArguments, _ output: Output) throws
     output.line("nothing was changed; to accept the loss, add --accept-loss")
     return .errorsFound
   }
-  let folder = try NotesFolder()
+  // A run that was killed before its first mark has changed nothing, so its notes are replaced.
+  let folder = try unmarked?.folder ?? NotesFolder()
   let commands = try StepCommands(userFiles.remote.shell)
   var notes = commands.notes(of: option, markedAs: folder.markName, removing: result.recoveryMarks)
   (notes.paths, notes.request) = (paths, request(arguments))
@@ -155,7 +159,7 @@ private func verification(_ arguments: ParsedArguments, _ output: Output) throws
   let isNamed = !given.isEmpty || options.deployment ?? options.unit != nil
   let paths = isNamed ? given : try options.takeMemberOfThisHost(output)
   var result = try assay.verify(paths, options: options)
-  result.checkLeaders(LeaderCheck(output: output).lacksLeader)
+  result.checkLeaders(LeaderCheck(output: output).hasLeader)
   return result
 }
 

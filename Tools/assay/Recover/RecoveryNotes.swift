@@ -112,14 +112,12 @@ struct NotesFolder {
     return nil
   }
 
-  /// Returns the notes of a run on some paths that was killed while it took its marks away.
-  ///
-  /// Without them, the same command would restore a second time.
-  static func findEnded(on paths: [String]) throws -> (NotesFolder, RecoveryNotes)? {
+  /// Returns the notes of a run on some paths, which has no marks at its beginning and its end.
+  static func find(on paths: [String]) throws -> (folder: NotesFolder, notes: RecoveryNotes)? {
     let (disk, state) = (DiskFileSystem(), try NotesFolder().path.parentDirectory)
     for entry in try disk.exists(state) ? disk.list(state) : [] {
       guard entry.name.hasPrefix(DataDirLayout.recoveryMarkPrefix),
-        let found = try find(by: [entry.name]), found.1.paths == paths, found.1.hasEnded
+        let found = try find(by: [entry.name]), found.1.paths == paths
       else { continue }
       return found
     }
