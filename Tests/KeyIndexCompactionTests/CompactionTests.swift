@@ -6,38 +6,46 @@ internal import Testing
 
 /// The index is held to `KeyModel`, which keeps every change of a key in a list and never compacts.
 ///
-/// The model is in `Tests/CoreLaws/KeyIndex/KeyModel.swift`, and each check beside it in `KeyRun.swift`.
-/// `Tools/mutants index` shows which bugs each law catches.
+/// The model and the checks are in `Tests/CoreLaws/KeyIndex`. `Tools/mutants index` shows that each law
+/// catches the bug that is named above it.
 @Suite(.deadline)
 struct `keyIndex compaction` {
+  /// `KeyRun.compact(at:)` holds the index to `KeyModel.survivors`; it catches `etcd22376`.
   @Test func `a compaction changes no read from its revision on, and leaves what reads can find`()
     throws
   { try KeyIndexLaws.compaction().sample() }
 
+  /// `KeyRun.checkSteps`; it catches `versionCountsFromLastCompaction`.
   @Test func `compacting in steps leaves what compacting once does`() throws {
     try KeyIndexLaws.steps().sample()
   }
 
+  /// `KeyRun.checkRebuilt`; it catches `etcd19179`.
   @Test func `an index rebuilt from the surviving rows answers as the live one`() throws {
     try KeyIndexLaws.rebuilding().sample()
   }
 
+  /// `KeyIndexLaws.hashKV`; it catches `etcd18274`.
   @Test func `HashKV is equal for any two compaction histories and releases`() throws {
     try KeyIndexLaws.hashKV().sample()
   }
 
+  /// `KeyIndexLaws.crashes`; it catches `etcd17780`.
   @Test func `a crash in a compaction takes no revision back`() throws {
     try KeyIndexLaws.crashes().sample()
   }
 
+  /// `KeyIndexLaws.watching`; it catches `etcd18089`.
   @Test func `a watcher from the compact revision on misses nothing`() throws {
     try KeyIndexLaws.watching().sample()
   }
 
+  /// `KeyIndexLaws.checker`; it catches `hashCountsDroppedRowAtCompactRevision`.
   @Test func `the checker finds nothing wrong with what compactions leave, and hashes it alike`()
     throws
   { try KeyIndexLaws.checker().sample() }
 
+  /// `KeyIndexLaws.marks`; it catches `finishMarksLaterCompaction`.
   @Test func `marks of compaction only rise, and say what is to be gone on with`() throws {
     try KeyIndexLaws.marks().sample()
   }

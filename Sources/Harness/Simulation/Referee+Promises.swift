@@ -8,6 +8,7 @@ extension Referee {
     by member: SimulatedMember
   ) throws(BrokenRaftLaw) {
     switch message.type {
+    case .vote: try checkCampaign(message, member)
     case .voteResp where !message.reject: try checkVote(message, member)
     case .appResp where !message.reject: try checkAppend(message, member)
     case .app where !message.entries.isEmpty: try checkWindow(message, member)
@@ -17,6 +18,18 @@ extension Referee {
   }
 
   // MARK: Votes
+
+  /// A candidate that forgets its term can campaign in it again, with a shorter log.
+  ///
+  /// With asynchronous writes, raft leaves this order to the application.
+  private func checkCampaign(_ message: Message, _ member: SimulatedMember) throws(BrokenRaftLaw) {
+    let durable = member.disk.durable.hardState
+    try checkLaw(
+      .promisesAreDurable,
+      durable.term >= message.term || member.inspect { $0.raft.config.asyncStorageWrites },
+      "member \(member.id) campaigns in term \(message.term), but its disk has " + describe(durable)
+    )
+  }
 
   private mutating func checkVote(
     _ message: Message,

@@ -203,7 +203,7 @@ extension KeyIndexLaws {
       choices in
       let rules = rules(choices)
       var marks = CompactionMarks()
-      var current: Int64 = 1
+      var (current, finished, unfinished) = (Int64(1), Int64?.none, [Int64]())
       try choices.steps(0...12) { _ in
         current += choices.integer(in: Int64(0)...2)
         let before = marks
@@ -225,14 +225,24 @@ extension KeyIndexLaws {
           try choices.hold(outcome.failure == nil, "compact \(main): \(outcome)")
           try choices.equal(marks.compactRevision, main, "compact revision")
           try choices.equal(marks.interrupted, main, "interrupted")
-          if choices.bool() { marks.finish() }
+          unfinished.append(main)
         }
         if outcome.failure != nil { try choices.equal(marks, before, "marks after a refusal") }
+        // Further compactions may be scheduled before the first one ends.
+        while !unfinished.isEmpty, choices.bool() {
+          let oldest = unfinished.removeFirst()
+          if unfinished.isEmpty, choices.bool() { marks.finish() } else { marks.finish(oldest) }
+          finished = oldest
+        }
+        try choices.equal(marks.finished, finished, "finished")
+        try choices.equal(marks.interrupted, unfinished.last, "interrupted")
         let found = CompactionMarks(scheduled: marks.scheduled, finished: marks.finished)
         try choices.equal(found.interrupted, marks.interrupted, "interrupted after a start")
         try choices.equal(found.compactRevision, marks.finished ?? -1, "compacted after a start")
-        let revision = found.currentRevision(lastRow: nil, rules)
-        try choices.hold(revision <= current, "current revision \(revision) of \(current)")
+        // Without any row, only the marks show which revisions were used.
+        let begun = ReleaseFixes(rules.release).countsScheduledCompaction ? unfinished.last : nil
+        let used = max(begun ?? finished ?? 1, 1)
+        try choices.equal(found.currentRevision(lastRow: nil, rules), used, "current revision")
       }
     }
   }

@@ -27,8 +27,9 @@ extension KeyIndexLaws {
       // Inner nodes borrow and merge only if a deep tree loses many keys.
       var machine = TreeIndexMachine(choices, keyCount: 80, changeCountMax: 60)
       for _ in 0..<6 { try machine.step(.put, choices) }
+      let compaction = choices.element(of: [TreeIndexMachine.Action.compact, .compactStep])
       try choices.steps(1...8) { _ in
-        for action in [TreeIndexMachine.Action.delete, .compact, .compact] {
+        for action in [.delete, compaction, compaction] {
           try machine.step(action, choices)
         }
       }

@@ -147,12 +147,14 @@ struct TreeIndexMachine {
   private mutating func compactStep(_ choices: Choices) throws {
     if pending == nil {
       guard compactRevision < current else { return }
-      compactRevision = choices.integer(in: compactRevision + 1...current)
+      compactRevision =
+        choices.bool() ? current : choices.integer(in: compactRevision + 1...current)
       pending = ([], [])
     }
     guard let (key, before) = pending else { return }
     var available = before
-    let count = choices.int(in: 1...4)
+    // A long step can remove so many keys that the tree is rebuilt before the next one.
+    let count = choices.int(in: 1...(choices.bool() ? 4 : keys.count))
     choices.note("compact \(compactRevision), \(count) keys from \(printable(key)) on")
     let next = index.compact(
       at: compactRevision,

@@ -28,8 +28,9 @@ private func chaos(_ line: String) throws -> Run {
 
 @Suite(.deadline, .serialized)
 struct ChaosTests {
-  @Test func `chaos accuses our server of nothing`() throws {
-    let run = try chaos(#""$A" chaos --server "$D" --seed 1 --for 0s --shrink 0s"#)
+  @Test func `chaos accuses our server of nothing, and says that it mounts nothing`() throws {
+    let run = try chaos(#""$A" chaos --server "$D" --seed 1 --for 0s --shrink 0s --no-mount"#)
+    #expect(run.output.contains("--no-mount forbids it"), "\(run)")
     #expect(run.status == 0 && run.output.hasSuffix("every law held\n"), "\(run)")
     #expect(run.output.firstMatch(of: /1 cluster, seeds from 1: [1-9]\d+ requests served/) != nil)
   }

@@ -2,6 +2,9 @@ internal import EtcdMessages
 internal import RaftCore
 
 /// The laws that concern the whole cluster.
+///
+/// The types in `SafetyProperties.swift` remember one run. Many runs lead to a state here, so what they
+/// must remember is packed into that state.
 extension Explorer {
   /// Checks a state after an action at one member, and records new leaders and commits.
   func check(
