@@ -22,6 +22,18 @@ struct OneScreenTests {
     #expect(commandCount > 30)
   }
 
+  /// The record of its snapshot is the last one, from byte 248 on.
+  @Test(arguments: [248, 260, 287])
+  func `the WAL of a restore that is cut in its last record has one plan`(byteCount: Int) throws {
+    let restored = Repository.path("Fixtures/etcd-3.5-restored")
+    let desk = try Desk("cp -R '\(restored)' r && truncate -s \(byteCount) r/member/wal/*.wal")
+    let report = try desk.run("assay verify r").output
+    #expect(
+      report.contains("Plan (earlier, revision 6414)") && !report.contains("--option"),
+      "\(report)"
+    )
+  }
+
   @Test func `the printed command accepts a loss only if the report names one`() throws {
     for (damage, isLossy) in [
       (zeroMetaPages, false), ("truncate -s 20000 $(ls d/member/wal/*.wal | tail -n 1)", true),

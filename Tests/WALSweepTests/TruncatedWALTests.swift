@@ -1,6 +1,9 @@
 import DataDirCheck
+import EtcdMember
+import EtcdMessages
 import Findings
 import MemberDriver
+import ProtoWire
 import TestRunning
 import Testing
 
@@ -72,6 +75,28 @@ struct `a truncated WAL` {
       for place in (0..<3).filter({ $0 > 0 || members.group.members[0] != nil }) {
         try require(try members.served(by: place).keys == life.ledger, person.text)
       }
+    }
+    #expect(faults == [])
+  }
+
+  /// Heartbeats put the same values again and again, and the compaction is among the lost entries.
+  @Test(arguments: [5, 14, 23] as [Int64])
+  func `repeated values and a compaction raise no doubt about the database`(compacted: Int64) throws
+  {
+    let members = try RunningMembers(1)
+    for round in 1...6 {
+      for number in [1, 2, 3, 10 + round] { members.put(number...number) }
+    }
+    _ = try members.group.ask(0, .request(.compaction(.with { $0.revision = compacted })))
+    members.group.pass(1_000)
+    let (files, keys) = (try members.files(), try members.served(by: 0).keys)
+    let faults = Sweep.faults(in: Frame.all(of: "m1", in: files).filter { $0.key != nil }) {
+      frame in
+      var cut = files
+      cut[frame.path] = files[frame.path].map { Array($0.prefix(frame.range.upperBound)) }
+      let person = try Operator(cut, memberCount: 1)
+      try require(person.grade == .earlier && person.plan.options.count == 1, person.text)
+      try require(try person.follow().served(by: 0).keys == keys, person.text)
     }
     #expect(faults == [])
   }

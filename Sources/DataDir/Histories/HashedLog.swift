@@ -125,6 +125,7 @@ package struct HashedLog: Sendable {
           // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
           guard state.term > 0 else { return leaveOut(entryCount: 1) }
           if record.crcState == .verified, state.term >= lastTerm { holes.takeHardState() }
+          if record.crcState == .verified, state.isOfRestore { restoreIndex = state.commit }
           (commit, lastTerm) = (max(commit, state.commit), max(lastTerm, state.term))
           valid.take(commit: commit)
           if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }

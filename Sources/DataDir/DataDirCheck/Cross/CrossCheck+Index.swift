@@ -1,4 +1,4 @@
-internal import EtcdMessages
+package import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -144,12 +144,19 @@ extension CrossCheck {
   }
 }
 
+extension HardState {
+  /// Whether a restore has written it: it has a vote in term 1, in which no member ever campaigns.
+  package var isOfRestore: Bool { term == 1 && vote != 0 }
+}
+
 extension WALReport {
   /// Index of the snapshot that a restore made; nil if the log has no record of one.
   ///
-  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term.
+  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term. The hard
+  /// state shows the restore if the WAL was cut before the snapshot.
   package var restorePoint: UInt64? {
     snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
+      ?? hardState.flatMap { $0.isOfRestore ? $0.commit : nil }
   }
 
   /// Whether a restore created the log.

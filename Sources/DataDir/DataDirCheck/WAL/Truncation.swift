@@ -63,9 +63,13 @@ package enum Truncation {
       let backend = parts.backend, backend.isWhole, let applied = backend.consistentIndex
     else { return }
     let differences = report.findings.filter(\.comparesRowsWithLog)
-    // Without a replay, the entry of a missing write is only estimated.
-    let first = differences.filter { $0.problem != .lastWritesMissing }.compactMap(\.place.index)
-      .min()
+    // Without a replay, the entry of a missing write is only estimated. And a compacted row may have
+    // been replaced by an entry that was cut off.
+    let first = differences.filter { finding in
+      let isCompacted =
+        finding.place.revision?.main ?? .max <= backend.scheduledCompactRevision ?? 0
+      return finding.problem != .lastWritesMissing && !(finding.problem == .rowLost && isCompacted)
+    }.compactMap(\.place.index).min()
     // If not even the first row is from this WAL, the cut may have taken all of the first run.
     let term: UInt64 = differences.contains { $0.place.revision?.main == 2 } ? 2 : 3
     // One changed value is damage, and no sign of other entries.

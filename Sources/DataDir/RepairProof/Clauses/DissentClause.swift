@@ -75,7 +75,10 @@ struct DissentClause {
     // A put that may have been refused may also be missing because the base has another history.
     if isStrict || !log.isTruncated { puts.mayRefuse = false }
     // A truncated WAL is no evidence against the database beside it.
-    puts.isTruncated = log.isTruncated && isOwn
+    if log.isTruncated, isOwn {
+      puts.lastLoggedRevision =
+        start.revision - Int64(clamping: start.index - min(end, start.index))
+    }
     guard end < start.index, !pool.sharesEntry(pool.claim.base.source?.log),
       let first = puts.firstMissingIndex
     else { return [] }

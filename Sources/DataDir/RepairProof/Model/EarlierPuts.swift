@@ -13,8 +13,10 @@ struct EarlierPuts {
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
   var mayRefuse: Bool
-  /// Whether the WAL was truncated, and so may end before the oldest row that is not compacted.
-  var isTruncated = false
+  /// If the WAL was truncated, the last revision that no entry after its end can have made.
+  ///
+  /// Those entries may have repeated a value, so a later row does not show where a put belongs.
+  var lastLoggedRevision: Int64?
   /// Whether the WAL has every write since the cluster was founded.
   private let isFromStart: Bool
   /// Whether it has a gap, or a put that keeps its value: either may have made any row.
@@ -36,10 +38,9 @@ struct EarlierPuts {
 
   /// Returns the puts after the last one that has a row; all of them if none has.
   private func afterLastRow() -> [HashedWrite] {
+    guard lastLoggedRevision == nil || compaction <= 1 else { return [] }
     let stored = ContentTable(rows, where: \.isPut)
-    guard let kept = puts.last(where: { stored[$0.content] != nil }) else {
-      return isTruncated && compaction > 1 ? [] : puts
-    }
+    guard let kept = puts.last(where: { stored[$0.content] != nil }) else { return puts }
     guard let revision = stored[kept.content].map({ rows[$0].sum.main }), revision >= compaction,
       revision == rows.last(where: \.isPut)?.sum.main
     else { return [] }
@@ -56,13 +57,18 @@ struct EarlierPuts {
     var last = ContentTable(for: later.indices, content: { [rows] in rows[$0].content })
     let before = later.indices.map { last.insert($0).map(Int32.init) }
     var (end, found, compactedCount) = (later.endIndex, [HashedWrite](), 0)
+    var passed = Set<WrittenContent>()
     for put in puts.reversed() {
       var position = last[put.content]
-      while let passed = position, passed >= end {
-        position = before[passed - later.startIndex].map(Int.init)
+      while let late = position, late >= end {
+        position = before[late - later.startIndex].map(Int.init)
         if let position { last.insert(position) }
       }
-      if position != nil { compactedCount = 0 }
+      // If no later put can have made the row, the compaction has removed none of theirs.
+      let isLast = passed.insert(put.content).inserted
+      if let position, isLast, rows[position].sum.main <= lastLoggedRevision ?? .max {
+        compactedCount = 0
+      }
       // No key has revision -1, so only a put without a condition and a lease passes.
       guard put.succeeds(at: -1) == true else { continue }
       end = position ?? end
