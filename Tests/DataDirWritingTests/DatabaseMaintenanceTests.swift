@@ -28,6 +28,11 @@ struct DatabaseMaintenanceTests {
     return InMemoryFileSystem(files)
   }
 
+  /// Returns the errors of `new`, also those that only a replay of its WAL finds.
+  private func replayFindings(on disk: any FileSystem) throws -> [Finding] {
+    try ReplayAudit(disk).verify("new").report.findings.filter { $0.severity == .error }
+  }
+
   private func write(
     _ change: MaintenanceChange,
     _ path: String,
@@ -68,8 +73,7 @@ struct DatabaseMaintenanceTests {
       let new = try report("new", disk)
       #expect(new.facts.compactRevision == revision)
       #expect(new.facts.consistentIndex == new.facts.commit)
-      let replay = try Replayer(disk).replay("new")
-      #expect(replay.isClean, "\(revision): \(replay.faults)")
+      #expect(try replayFindings(on: disk).isEmpty, "\(revision)")
     }
   }
 
@@ -80,7 +84,7 @@ struct DatabaseMaintenanceTests {
     let after = try report("new", disk).facts
     #expect(after.walLastIndex == (before.walLastIndex ?? 0) + 2)
     #expect(after.consistentIndex == after.walLastIndex)
-    #expect(try Replayer(disk).replay("new").isClean)
+    #expect(try replayFindings(on: disk).isEmpty)
   }
 
   @Test func `a compacted backup has the keys of the backup`() throws {
@@ -102,7 +106,7 @@ struct DatabaseMaintenanceTests {
     let new = try report("new", disk).facts
     #expect(new.compactRevision == stored + ahead)
     #expect(new.revision == stored + 2)
-    #expect(try Replayer(disk).replay("new").isClean)
+    #expect(try replayFindings(on: disk).isEmpty)
   }
 
   @Test(arguments: [("demo", 2), ("backup.db", 0)] as [(String, Int64)])
@@ -134,7 +138,7 @@ struct DatabaseMaintenanceTests {
       try write(change, "demo", $0)
     } _: { crashed in
       _ = try report("new", crashed)
-      #expect(try Replayer(crashed).replay("new").isClean)
+      #expect(try replayFindings(on: crashed).isEmpty)
     }
     #expect(count > 10)
   }

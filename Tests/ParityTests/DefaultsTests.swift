@@ -22,7 +22,7 @@ struct DefaultsTests {
     try folder.damage("m") { bytes in
       for range in bytes.ranges(of: Array("staple".utf8)) { bytes[range.lowerBound] ^= 1 }
     }
-    for line in ["verify m", "verify m backup.db", "verify m sound", "repair m", "replay m"] {
+    for line in ["verify m", "verify m backup.db", "verify m sound", "repair m"] {
       let page = line.hasPrefix("verify") ? "assay \(line) -v --html page; cat page; rm page;" : ""
       let run = try folder.run("assay \(line); \(page) assay \(line) -w json")
       let text = run.output + run.errors

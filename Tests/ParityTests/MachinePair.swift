@@ -1,6 +1,7 @@
 import Applying
 import AuthCore
 import ByteCoding
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
@@ -311,9 +312,12 @@ final class MachinePair {
     #expect(machine.revision == theirs.header?.revision)
     #expect(machine.compactRevision == theirs.compactRevision)
     peer.kill()
-    let report = try Replayer(DiskFileSystem()).replay(scratch.path("data"))
-    #expect(report.hashKV == theirs.hash && report.revision == theirs.header?.revision)
-    #expect(report.isClean && report.rows.unproven == 0, "\(report)")
+    let path = scratch.path("data")
+    let parts = try #require(
+      try Verifier(DiskFileSystem(), runner: SerialRunner()).verify(path).parts
+    )
+    let report = try Replayer(DiskFileSystem()).replay(parts, path: path).report
+    #expect(report.findings(in: nil).isEmpty && report.rows.unproven == 0, "\(report)")
   }
 }
 

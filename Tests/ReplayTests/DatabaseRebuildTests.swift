@@ -40,7 +40,7 @@ struct DatabaseRebuildTests {
   ) throws {
     let files = try real.files()
     try replaceDatabase(in: files, of: real)
-    let rows = try Replayer(files).replay("/").rows
+    let rows = try compared(files).rows
     #expect(rows.different == 0 && rows.unproven == 0 && rows.proven > 0)
   }
 

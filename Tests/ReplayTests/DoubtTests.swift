@@ -273,7 +273,7 @@ struct DoubtTests {
       try refusePuts()
     }
     try member.restart("3.5.1")
-    let report = try Replayer(try member.files()).replay("/")
+    let report = try compared(try member.files())
     #expect(report.isClean && report.rows.proven == 6, text(report))
   }
 
@@ -282,9 +282,9 @@ struct DoubtTests {
   {
     let member = try life.member(isCompacted: isCompacted)
     let files = try member.files()
-    let report = try Replayer(files).replay("/")
+    let report = try compared(files)
     #expect(report.isClean && report.rows.proven > 0 && report.rows.unproven == 0, text(report))
-    #expect(report.hashKV == (try member.machine.hashKV()))
+    #expect(try rebuiltHash(files) == member.machine.hashKV())
     #expect(try verified(files).replayed.isEmpty)
   }
 
@@ -293,7 +293,7 @@ struct DoubtTests {
     let files = try life.member(isCompacted: true).files()
     let row = try #require(try files.rows().last)
     try files.flipBit(of: row)
-    let report = try Replayer(files).replay("/")
+    let report = try compared(files)
     #expect(report.differences.map(\.revision) == [row.at], text(report))
   }
 
@@ -302,7 +302,7 @@ struct DoubtTests {
     let member = try life.member(isCompacted: false)
     let row = RevisionKey(revision: Revision(main: member.machine.revision - 1))
     try member.tamper(.key, row.encoded, nil)
-    let report = try Replayer(try member.files()).replay("/")
+    let report = try compared(try member.files())
     #expect(report.differences.map(\.revision) == [row], text(report))
   }
 
@@ -323,7 +323,7 @@ struct DoubtTests {
     let member = try ScriptedMember("3.5.1")
     try member.apply(.noSpace(true))
     #expect(try member.apply(.put("k", "v"), applying: .all(.all(.put("k", "v")))))
-    #expect(try Replayer(try member.files()).replay("/").rows.different == 1)
+    #expect(try compared(try member.files()).rows.different == 1)
   }
 
   @Test func `only a release before 3.6 loses auth under an alarm`() throws {
@@ -335,7 +335,7 @@ struct DoubtTests {
     try member.apply(.noSpace(false))
     try member.apply(.noSpace(true))
     #expect(try member.apply(.delete("s"), as: "u"))
-    #expect(try Replayer(try member.files()).replay("/").rows.different == 1)
+    #expect(try compared(try member.files()).rows.different == 1)
   }
 
   @Test(arguments: [(Int64(29), false), (31, true), (61, false)])
@@ -345,7 +345,7 @@ struct DoubtTests {
     try member.apply(.lease(2, ttl: 60))
     let row = LeaseChange.put(.with { ($0.id, $0.ttl) = (1, ttl) })
     try member.tamper(.lease, row.key, row.value)
-    #expect(try Replayer(try member.files()).replay("/").isClean == isClean)
+    #expect(try compared(try member.files()).isClean == isClean)
   }
 
   @Test func `the writes of a transaction that is refused for a range are named as etcd's bug`()
@@ -425,7 +425,7 @@ struct DoubtTests {
       try member.apply(.grant("u", "p\(round)", ""), as: "root")
       #expect(try member.apply(.put("p\(round)", "allowed"), as: "u"))
     }
-    let report = try Replayer(try member.files()).replay("/")
+    let report = try compared(try member.files())
     #expect(report.isClean && report.rows.proven == 240, text(report))
   }
 

@@ -55,7 +55,9 @@ struct EntryLogTests {
     let name = "member/wal/\(SegmentName(sequence: 0, firstIndex: 0).fileName)"
     let files = InMemoryFileSystem([name: [1]])
     try files.openForWriting(name).truncate(to: 1 << 48 + 1)
-    let error = #expect(throws: ReplayError.self) { try Replayer(files).replay("/") }
+    let error = #expect(throws: ReplayError.self) {
+      try Replayer(files).rebuild(try DataDirLayout("/", on: files), path: "/")
+    }
     guard case .logTooLarge = error else { throw error ?? ReplayError.noLog(path: name) }
   }
 
@@ -119,7 +121,6 @@ struct EntryLogTests {
     let survey = try opened.survey()
     #expect(try opened.texts(survey) == ["2.1", "2.2", "3.3"])
     #expect(survey.commit == 3 && survey.ending == .log)
-    #expect(survey.passedDamage.count == 1)
   }
 
   @Test func `after a received snapshot the valid entries begin again`() throws {
@@ -175,7 +176,6 @@ struct EntryLogTests {
     let opened = try log.open(bytes)
     let survey = try opened.survey()
     #expect(survey.lastIndex == (term == 2 ? 4 : 3))
-    #expect(survey.passedDamage.count == (term == 2 ? 1 : 0))
     #expect(!survey.isTorn)
   }
 

@@ -2,6 +2,7 @@ import Applying
 import BackendStore
 import BoltStore
 import ByteCoding
+import DataDirCheck
 import DataDirReading
 import Environment
 import EtcdMessages
@@ -101,30 +102,26 @@ struct RealDirectory: Sendable, CustomTestStringConvertible {
 @Suite(.deadline)
 struct FixtureReplayTests {
   @Test(arguments: RealDirectory.all)
-  func `the log produces every row of the database and the server's hash`(
+  func `the log produces every row of the database`(
     real: RealDirectory
   ) throws {
     let path = Repository.path("Fixtures/\(real.name)")
-    let report = try Replayer(DiskFileSystem()).replay(path)
-    #expect(report.firstIndex == 1 && report.lastIndex == real.index && report.term == real.term)
-    #expect(report.revision == real.revision && report.compactRevision == real.compactRevision)
-    #expect(report.hashKV == real.hashKV)
+    let report = try compared(DiskFileSystem(), at: path)
     #expect(report.rows.proven == real.rows && report.rows.unproven == 0)
-    #expect(report.isClean && report.firstDifference == nil)
+    #expect(report.isClean && report.differences.first == nil)
     #expect(report.buckets.map(\.counts.unproven).allSatisfy { $0 == 0 })
     #expect(report.buckets.contains { $0.bucket == .members && $0.counts.proven > 0 })
   }
 
   @Test func `rows from a restored backup are unproven, which is no error`() throws {
     let path = Repository.path("Fixtures/etcd-3.5-restored")
-    let report = try Replayer(DiskFileSystem()).replay(path)
+    let report = try compared(DiskFileSystem(), at: path)
     #expect(report.rows.proven == 0 && report.rows.unproven == 811 && report.isClean)
-    #expect(report.hashKV == 878_901_142 && report.revision == 6414)
   }
 
   @Test func `two replays give the same report`() throws {
     let path = Repository.path("Fixtures/etcd-3.5-three-members/m1")
-    let texts = try (0..<2).map { _ in "\(try Replayer(DiskFileSystem()).replay(path))" }
+    let texts = try (0..<2).map { _ in "\(try compared(DiskFileSystem(), at: path))" }
     #expect(texts[0] == texts[1])
   }
 }
@@ -141,23 +138,23 @@ struct DamagedReplayTests {
     let cut = bytes.count * 9 / 10
     for place in cut..<bytes.count { bytes[place] = 0 }
     files.set(name, bytes)
-    let report = try Replayer(files).replay("/")
+    let report = try compared(files)
     #expect(report.lastIndex < Self.small.index && report.rows.unproven > 0)
-    #expect(report.rows.different == 0, "\(String(describing: report.firstDifference))")
-    #expect(!report.isClean)
+    #expect(report.rows.different == 0, "\(String(describing: report.differences.first))")
+    #expect(report.endsBeforeDatabase)
   }
 
-  @Test func `a missing database is an error, and the log is still replayed`() throws {
-    let files = try Self.small.files()
+  @Test func `without a database the log still leads to the hash of the server`() throws {
+    let real = RealDirectory.all[0]
+    let files = try real.files()
     try files.remove("member/snap/db")
-    let report = try Replayer(files).replay("/")
-    #expect(report.hashKV == Self.small.hashKV && !report.isClean && report.provenIndex == nil)
+    #expect(try rebuiltHash(files) == real.hashKV)
   }
 
   @Test func `a directory without a log cannot be replayed`() throws {
     let files = try Self.small.files()
     for name in files.files.keys where name.hasSuffix(".wal") { try files.remove(name) }
-    #expect(throws: ReplayError.self) { try Replayer(files).replay("/") }
+    #expect(throws: ReplayError.self) { try compared(files) }
   }
 
   /// A row that differs from the log is reported with its revision and key.
@@ -173,18 +170,21 @@ struct DamagedReplayTests {
       bytes[place + 4] ^= 0x20
       files.set("member/snap/db", bytes)
       bytes[place + 4] ^= 0x20
-      let report = try Replayer(files).replay("/")
+      let report = try compared(files)
       guard report.rows.different > 0 else { continue }
       found += 1
-      #expect(report.firstDifference?.bucket == "key" && report.firstDifference?.revision != nil)
+      #expect(
+        report.differences.first?.bucket == "key" && report.differences.first?.revision != nil
+      )
       if found == 3 { return }
     }
     Issue.record("no change was found in \(places.count) places")
   }
 
-  /// Random bytes never trap: they give a report or an error of one line.
   @Test(arguments: 0..<24)
-  func `flipped bytes give a report or an error`(seed: UInt64) throws {
+  func `after flipped bytes, a replay that proves every row has the keys of the server`(
+    seed: UInt64
+  ) throws {
     var generator = SeededGenerator(seed: seed)
     let files = try Self.small.files()
     let names = files.files.keys.sorted()
@@ -197,12 +197,12 @@ struct DamagedReplayTests {
       }
       files.set(name, bytes)
     }
-    do {
-      let report = try Replayer(files).replay("/")
-      #expect(report.lastIndex + 1 >= report.firstIndex)
-    } catch let error as ReplayError {
-      #expect(!error.message.isEmpty)
+    let report = try verified(files)
+    let isProven = report.summaries.contains {
+      $0.text == "all \(Self.small.rows) rows match the WAL"
     }
+    #expect(isProven || report.verdict == .errors, "\(report.summaries)")
+    if report.verdict != .errors { #expect(report.facts.hashKV == Self.small.hashKV) }
   }
 }
 

@@ -85,11 +85,10 @@ struct LaterLogTests {
     percent: UInt64
   ) throws {
     let files = try real.purged(to: max(2, real.index * percent / 100))
-    let report = try Replayer(files).replay("/")
+    let report = try compared(files)
     #expect(report.rows.different == 0, "\(report.differences)")
     #expect(report.isClean)
     #expect(report.rows.proven + report.rows.unproven == real.rows)
-    #expect(report.revision == real.revision && report.hashKV == real.hashKV)
     if percent <= 50 { #expect(report.rows.proven > real.rows / 3, "\(report.rows)") }
   }
 
@@ -100,7 +99,7 @@ struct LaterLogTests {
     seed: UInt64
   ) throws {
     let files = try real.purged(to: real.index / 4)
-    let whole = try Replayer(files).replay("/")
+    let whole = try compared(files)
     let first = try #require(whole.logFirstRevision)
     let rows = try files.rows().filter {
       $0.main > first && !$0.at.isTombstone && $0.valueByteCount > 8
@@ -110,13 +109,13 @@ struct LaterLogTests {
     guard !rows.isEmpty else { return }
     let row = rows[generator.below(rows.count)]
     try files.flipBit(of: row)
-    let report = try Replayer(files).replay("/")
-    #expect(report.rows.different == 1 && report.firstDifference?.revision == row.at)
+    let report = try compared(files)
+    #expect(report.rows.different == 1 && report.differences.first?.revision == row.at)
     // A replay of the complete log finds the same.
     let history = try real.files()
     try history.flipBit(of: row)
-    let known = try Replayer(history).replay("/")
-    #expect(known.firstDifference?.index == report.firstDifference?.index)
-    #expect(known.firstDifference?.expected == report.firstDifference?.expected)
+    let known = try compared(history)
+    #expect(known.differences.first?.index == report.differences.first?.index)
+    #expect(known.differences.first?.expected == report.differences.first?.expected)
   }
 }

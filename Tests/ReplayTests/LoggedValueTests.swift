@@ -37,8 +37,8 @@ struct LoggedValueTests {
       }
       try member.apply(.txn(check))
     }
-    let report = try Replayer(try member.files()).replay("/")
+    let report = try compared(try member.files())
     #expect(report.isClean && report.rows.proven == 7, "\(report)")
-    #expect(report.hashKV == (try member.machine.hashKV()))
+    #expect(try rebuiltHash(member.files()) == member.machine.hashKV())
   }
 }

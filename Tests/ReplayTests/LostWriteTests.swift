@@ -186,6 +186,6 @@ struct LostWriteTests {
     try member.restart(release)
     try member.putSome()
     try member.tamper(.auth, Array(AuthKey.authRevision.rawValue.utf8), [0, 0, 0, 0, 0, 0, 0, 9])
-    #expect(try Replayer(try member.files()).replay("/").isClean == isClean)
+    #expect(try compared(try member.files()).isClean == isClean)
   }
 }

@@ -2,6 +2,7 @@ import ByteCoding
 import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
+import DataDirReading
 import Environment
 import EtcdMessages
 import Findings
@@ -20,6 +21,22 @@ extension TargetReport {
 /// Verifies files in memory, including the replay.
 func verified(_ files: InMemoryFileSystem) throws -> TargetReport {
   try ReplayAudit(files).verify("/").report
+}
+
+/// Replays a directory as `verify` does, and returns the comparison with its database.
+func compared(_ files: any FileSystem, at path: String = "/") throws -> ReplayReport {
+  let parts = try #require(try Verifier(files, runner: SerialRunner()).verify(path).parts)
+  return try Replayer(files).replay(parts, path: path).report
+}
+
+/// Returns the HashKV that the whole WAL leads to.
+func rebuiltHash(_ files: InMemoryFileSystem) throws -> UInt32 {
+  try Replayer(files).rebuild(try DataDirLayout("/", on: files), path: "/").report.hashKV
+}
+
+extension ReplayReport {
+  /// Whether it gives no finding.
+  var isClean: Bool { findings(in: nil).isEmpty }
 }
 
 @Suite(.deadline)
@@ -78,33 +95,5 @@ struct ReplayAuditTests {
     let first = try #require(report.groups.first?.first, "\(report.lines)")
     #expect(first.isOne(of: [.indexBehindRows]), "\(report.lines)")
     #expect(first.expected == "consistent index 12")
-  }
-
-  /// The replay of `verify` ends with the last entry that the database has applied, that of
-  /// `replay` with the log.
-  @Test func `verify finds what replay finds`() throws {
-    let damaged =
-      DatabaseRecipe.all.map { ($0.name, $0.files()) }
-      + DamageRecipe.all.map { ($0.name, $0.files()) }
-    var (sameCount, differentCount) = (0, 0)
-    for (name, made) in damaged
-    where made["member/snap/db"] != nil && made.keys.contains(where: { $0.hasSuffix(".wal") }) {
-      let files = InMemoryFileSystem(made)
-      let report = try verified(files)
-      do {
-        let replay = try Replayer(files).replay("/")
-        let isDifferent = replay.differentCount > 0 || replay.staleIndex != nil
-        if report.parts?.backend == nil {
-          #expect(!report.findings.isEmpty, "\(name): no database is read, and nothing says why")
-          continue
-        }
-        #expect(isDifferent == !report.replayed.isEmpty, "\(name): \(report.replayed)")
-        if isDifferent { differentCount += 1 } else { sameCount += 1 }
-      } catch let error as ReplayError {
-        let claimsProof = report.summaries.contains { $0.text.hasPrefix("all ") }
-        #expect(!report.findings.isEmpty && !claimsProof, "\(name): \(error.message)")
-      }
-    }
-    #expect(sameCount > 5 && differentCount > 30, "\(sameCount) same, \(differentCount) different")
   }
 }

@@ -1,7 +1,7 @@
 internal import Applying
 internal import ByteCoding
-internal import DataDirCheck
-internal import DataDirReading
+package import DataDirCheck
+package import DataDirReading
 internal import EtcdMessages
 
 /// Applies the entries of a log, or matches them with rows, while the check reads them.
@@ -9,7 +9,7 @@ internal import EtcdMessages
 /// Only the end of a log shows which of its entries count. So the work begins with what the first
 /// records say, and is handed over only if it has taken nothing but the first valid entries.
 /// Otherwise it is dropped, and the replay reads the log itself.
-final class EarlyReplay: CheckFollower {
+package final class EarlyReplay: CheckFollower {
   /// What is done with the entries.
   private enum Work {
     /// The log begins with entry 1: they are applied.
@@ -27,7 +27,7 @@ final class EarlyReplay: CheckFollower {
 
   init(_ replayer: Replayer) { self.replayer = replayer }
 
-  func rowFacts(for layout: DataDirLayout) -> RowFacts {
+  package func rowFacts(for layout: DataDirLayout) -> RowFacts {
     // The check reports what cannot be read.
     guard case .success(let found?) = Result(catching: { try replayer.earlyContext(layout) }) else {
       return .none
@@ -36,7 +36,7 @@ final class EarlyReplay: CheckFollower {
     return found.survey.reachesBack ? .sums : .contents
   }
 
-  func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool {
+  package func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool {
     guard var context, let stored = context.stored else { return false }
     if context.survey.reachesBack {
       context.verified = parts
@@ -53,7 +53,7 @@ final class EarlyReplay: CheckFollower {
     return work != nil
   }
 
-  func take(_ batch: EntryBatch) {
+  package func take(_ batch: EntryBatch) {
     guard let work, cursor.wantsMore, !batch.items.isEmpty else { return }
     cursor.start = EntryLog.SegmentStart(of: batch)
     for item in batch.items {

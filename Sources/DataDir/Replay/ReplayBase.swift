@@ -26,11 +26,6 @@ enum ReplayBase: Equatable, Sendable {
   /// Whether the replay starts before the member's database, so that the two can be compared.
   var leadsToDatabase: Bool { if case .database = self { false } else { true } }
 
-  /// The state as text for the report.
-  var text: String {
-    start.map { "from \($0.file.name) at index \($0.index)" } ?? "from an empty state"
-  }
-
   /// Opens the database, with ``start`` as its consistent index; nil for an empty state.
   func open(in files: any FileSystem) throws -> StoredDatabase? {
     try start.map {

@@ -31,8 +31,8 @@ final class ReplayRun {
   /// Whether to stop when the database's last entry was applied, and the rows were compared.
   private var endsWithDatabase: Bool
 
-  /// Prepares a replay, which `compares` the database if it begins with an earlier state.
-  init(_ context: ReplayContext, _ assumptions: Assumptions, compares: Bool = true) throws {
+  /// Prepares a replay, which compares the database if it begins with an earlier state.
+  init(_ context: ReplayContext, _ assumptions: Assumptions) throws {
     self.context = context
     endsWithDatabase = context.endsWithDatabase
     arbiter = DatabaseArbiter(assumptions, following: context.stored)
@@ -45,7 +45,7 @@ final class ReplayRun {
       throw ReplayError.failed(path: path, index: firstIndex - 1, .backend(error))
     }
     rows = ReplayedRows(context.log, base: base)
-    report = ReplayReport(path: context.path, firstIndex: firstIndex)
+    report = ReplayReport(firstIndex: firstIndex)
     do throws(ApplyError) {
       var options = context.options
       // The database has only the small buckets. With a server's map it would start at 16 MiB.
@@ -54,7 +54,6 @@ final class ReplayRun {
     } catch {
       throw ReplayError.failed(path: context.path, index: firstIndex &- 1, error)
     }
-    report.rules = "etcd \(machine.rules.version.majorMinor)"
     if let stored = context.stored {
       rows.keepsTombstones = { [unowned machine] tombstones in
         machine.mayDropTombstones ? stored.keeps(tombstones) : true
@@ -64,7 +63,7 @@ final class ReplayRun {
       rows.reserveCapacity(backend.rowCount + backend.rowCount / 4)
       machine.store.reserveCapacity(keyCount: backend.keyCount)
     }
-    if compares, let stored = context.stored, context.base.leadsToDatabase {
+    if let stored = context.stored, context.base.leadsToDatabase {
       proof = DatabaseProof(stored, machine.rules, isAfterBackup: base != nil) {
         try context.rowSums(of: stored)
       }
@@ -92,8 +91,6 @@ final class ReplayRun {
   /// - Throws: ``ReplayError`` or `FileError`.
   func run(in final: ReplayContext, from cursor: EntryLog.Cursor) throws -> ReplayReport {
     (context, segmentStart) = (final, cursor.start)
-    report.commit = context.survey.commit
-    report.base = context.base.text
     if cursor.isBehind(context.survey) {
       try applyEntries(after: max(baseIndex, cursor.lastIndex), through: context.lastIndex) {
         try self.apply($0, $1, at: $2)
@@ -241,10 +238,7 @@ final class ReplayRun {
     byteCount &+= data.byteCount
     do throws(ApplyError) {
       _ = try machine.apply(entry, data, isAnswered: false)
-    } catch .undecodable(let reason) {
-      report.faults.append(
-        "\(context.log.text(place)): entry \(entry.index) cannot be applied: \(reason)"
-      )
+    } catch .undecodable {
       report.isStopped = true
       return false
     } catch {
@@ -258,7 +252,7 @@ final class ReplayRun {
     {
       report.refusedWrites.append(entry.index)
     }
-    try proof?.reach(machine, rows, entry.index, term: entry.term)
+    try proof?.reach(machine, rows, entry.index)
     if rows.hasGrown { try machine.finishCompactions(through: proof?.compactionLimit ?? .max) }
     return !endsWithDatabase || proof?.isFinished(machine) != true
   }
@@ -267,7 +261,6 @@ final class ReplayRun {
     if report.term == 0 { report.term = context.survey.lastTerm }
     try proof?.finish(machine, rows, lastIndex: report.lastIndex)
     try reportState()
-    addFaults()
     report.decisions = arbiter.decisions
     guard let proof else { return }
     report.provenIndex = proof.index
@@ -279,34 +272,13 @@ final class ReplayRun {
     report.buckets = proof.buckets
     (report.drift, report.provenRevision) = (proof.drift, proof.revision)
     report.staleIndex = proof.staleIndex
-    report.faults += proof.faults
-    if let remark = proof.remark { report.remarks.append(remark) }
   }
 
   private func reportState() throws {
     report.revision = machine.revision
     report.compactRevision = machine.compactRevision
-    report.leaseCount = machine.leaseCount
-    report.memberCount = machine.memberCount
     guard !endsWithDatabase else { return }
     try machine.finishCompactions()
     report.hashKV = try machine.hashKV()
-  }
-
-  private func addFaults() {
-    report.faults += context.survey.passedDamage.map { "\($0); the WAL continues after it" }
-    switch context.survey.ending {
-    case .log: break
-    case .damage(let place, let observed):
-      let text = "\(place.file) offset \(place.offset): the WAL is damaged: \(observed)"
-      if context.survey.isTorn { report.remarks.append(text) } else { report.faults.append(text) }
-    case .gap(let place, let observed):
-      report.faults.append("\(place.file) offset \(place.offset): the WAL is invalid: \(observed)")
-    }
-    if !context.endsWithDatabase, min(context.survey.commit, context.lastIndex) > report.lastIndex {
-      report.faults.append(
-        "entry \(context.survey.commit) was committed, but the WAL ends at \(report.lastIndex)"
-      )
-    }
   }
 }

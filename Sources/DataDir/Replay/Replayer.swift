@@ -1,7 +1,7 @@
 internal import Applying
 internal import ByteCoding
 internal import ClusterState
-internal import DataDirCheck
+package import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
@@ -28,62 +28,46 @@ package struct Replayer {
     self.progress = progress
   }
 
-  /// Replays the log of a directory.
+  /// Replays the log of a verified directory up to the last entry that the database has applied.
   ///
   /// The directory does not say which patch releases wrote the database, or with which flags. Where
   /// that decides the outcome of an entry, the replay follows the database: see `OutcomeSearch`.
-  ///
-  /// - Parameters:
-  ///   - path: A data directory, its `member`, or its log.
-  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
-  /// - Returns: The state at the end of the log, and the comparison with the database.
-  /// - Throws: ``ReplayError``, `FileError` or `NotEtcd` if there is nothing to replay; damage and
-  ///   differences are in the report.
-  /// - Complexity: O(*n* log *n*) in the entries and in the rows
-  package func replay(
-    _ path: String,
-    walDirectory: String? = nil
-  ) throws -> ReplayReport {
-    try replay(try DataDirLayout(path, walDirectory: walDirectory, on: files), path: path).report
-  }
-
-  /// Replays the log of a verified directory up to the last entry that the database has applied.
   ///
   /// - Parameters:
   ///   - verified: The parts of the directory.
   ///   - path: Path of the directory, for errors.
   ///   - showsContents: Whether the report has the contents of rows that differ, which may take
   ///     another replay.
-  ///   - early: What was done while the check read the log.
+  ///   - early: What was done while the check read the log; nil for nothing.
   /// - Returns: The comparison, and the replay if it can proceed from there.
   /// - Throws: ``ReplayError`` or `FileError`.
-  func replay(
+  /// - Complexity: O(*n* log *n*) in the entries and in the rows
+  package func replay(
     _ verified: DirectoryParts,
     path: String,
-    showsContents: Bool,
-    _ early: EarlyReplay
-  ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
-    do {
-      return try replay(verified.layout, path: path, verified, showsContents: showsContents, early)
-    } catch is UnexpectedEntries {
-      var parts = verified
-      parts.wal = nil
-      return try replay(verified.layout, path: path, parts, showsContents: showsContents)
-    }
-  }
-
-  private func replay(
-    _ layout: DataDirLayout,
-    path: String,
-    _ verified: DirectoryParts? = nil,
     showsContents: Bool = true,
     _ early: EarlyReplay? = nil
   ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
+    do {
+      return try attempt(verified, path: path, showsContents: showsContents, early)
+    } catch is UnexpectedEntries {
+      var parts = verified
+      parts.wal = nil
+      return try attempt(parts, path: path, showsContents: showsContents, nil)
+    }
+  }
+
+  private func attempt(
+    _ verified: DirectoryParts,
+    path: String,
+    showsContents: Bool,
+    _ early: EarlyReplay?
+  ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
+    let layout = verified.layout
     let log = try openLog(layout, path: path)
-    let known = try verified?.wal.flatMap { try log.survey(of: $0) }
+    let known = try verified.wal.flatMap { try log.survey(of: $0) }
     let survey = try known ?? log.survey(progress: progress)
-    let opened = try layout.database?.database(in: files)
-    let stored = opened?.database
+    let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey)
     var context = try ReplayContext(
       path: path,
@@ -112,7 +96,6 @@ package struct Replayer {
     var report = replay.report
     report.droppedIndex = dropped
     report.differences = try context.differences(of: &replay)
-    if let fault = opened?.fault { report.faults.append(fault) }
     return (report, replay)
   }
 

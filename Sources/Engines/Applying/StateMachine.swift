@@ -248,8 +248,6 @@ extension StateMachine {
   package var compactRevision: Int64 { store.compactRevision }
   /// Number of leases.
   package var leaseCount: Int { leases.lessor.count }
-  /// Number of members.
-  package var memberCount: Int { cluster.members.count }
 
   /// Revision of the auth store; nil while authentication is off.
   package var authRevision: UInt64? { auth.isEnabled ? auth.revision : nil }

@@ -1,10 +1,12 @@
 import Applying
 import BoltFormat
 import ByteCoding
+import DataDirAdvice
 import DataDirCheck
 internal import DataDirReading
 import Environment
 import EtcdMessages
+import Findings
 import MVCCStore
 package import PropertyTesting
 import ProtoWire
@@ -23,22 +25,25 @@ package enum ReplayLaws {
     ) { choices in
       var directory = try MadeDirectory(choices)
       let healthy = try directory.replay()
-      try choices.hold(healthy.isClean, "\(healthy)")
+      try choices.hold(healthy.findings(in: nil).isEmpty, "\(healthy)")
       try choices.hold(
         healthy.rows.proven == directory.rows.count,
         "\(healthy.rows) of \(directory.rows.count)"
       )
       guard !directory.rows.isEmpty else { return }
       let row = choices.element(of: directory.rows)
-      let isReadable = try directory.flipBit(of: row, choices)
+      guard try directory.flipBit(of: row, choices) else {
+        return try choices.hold(
+          try directory.verify().findings.contains { $0.problem == .rowDecode },
+          "a flipped bit in row \(row.at) is not found"
+        )
+      }
       let damaged = try directory.replay()
       choices.note("\(damaged)")
-      try choices.hold(!damaged.isClean, "a flipped bit in row \(row.at) is not found")
-      guard isReadable else { return }
       choices.sometimes("a row was changed")
       try choices.equal(damaged.rows.different, 1, "rows that differ")
-      try choices.equal(damaged.firstDifference?.revision, row.at, "the row")
-      try choices.hold(damaged.firstDifference?.index != nil, "the entry is not named")
+      try choices.equal(damaged.differences.first?.revision, row.at, "the row")
+      try choices.hold(damaged.differences.first?.index != nil, "the entry is not named")
     }
   }
 }
@@ -92,8 +97,16 @@ private struct MadeDirectory {
     try DatabaseFile(try InMemoryFileSystem(files).open(Self.database), name: "db")
   }
 
+  /// Checks the files, without a replay.
+  func verify() throws -> TargetReport {
+    try Verifier(InMemoryFileSystem(files), runner: SerialRunner()).verify("/")
+  }
+
   /// Replays the log and compares the database with the result.
-  func replay() throws -> ReplayReport { try Replayer(InMemoryFileSystem(files)).replay("/") }
+  func replay() throws -> ReplayReport {
+    guard let parts = try verify().parts else { throw Falsified("no directory") }
+    return try Replayer(InMemoryFileSystem(files)).replay(parts, path: "/").report
+  }
 
   /// Flips a bit in the value of a row.
   ///

@@ -57,7 +57,7 @@ struct OutcomeSearch {
         assumptions: assumptions,
         decisions: decisions,
         firstRevision: first,
-        differentCount: report.differentCount + report.faults.count
+        differentCount: report.differentCount + (report.isStopped ? 1 : 0)
           + Int(min(report.drift.magnitude, 1 << 40)),
         untried: changes.prefix(replayCount + 1).reversed()
       )

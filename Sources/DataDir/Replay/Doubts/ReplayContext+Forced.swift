@@ -57,7 +57,7 @@ extension DirectoryParts {
       consequence: "this member serves a write that --force-new-cluster has dropped from its WAL; "
         + "a member that joins may not get it"
     )
-    finding.refusal = "a lone member needs none; before you add members, `assay snap restore` it"
+    finding.refusal = "a lone member needs none; before you add members, `assay restore` it"
     return finding
   }
 

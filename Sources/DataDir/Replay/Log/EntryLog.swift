@@ -186,11 +186,6 @@ package struct EntryLog: Sendable {
       return nil
     }
   }
-
-  /// Returns a place as text.
-  func text(_ place: EntryPlace) -> String {
-    "\(directory.segments[place.segment].fileName) offset \(place.offset)"
-  }
 }
 
 extension EntryLog.SegmentStart {

@@ -39,9 +39,6 @@ package struct LogSurvey: Sendable {
 
   /// Whether the log ends in a torn write, as a crash leaves it.
   package internal(set) var isTorn = false
-  /// Damage, and entries that raft does not allow, after which the valid entries continue; one
-  /// line each.
-  package internal(set) var passedDamage: [String] = []
 
   /// Indexes of the valid entries; nil for none.
   package var indexes: ClosedRange<UInt64>? { entries.indexes }

@@ -77,7 +77,7 @@ struct LogSurveyor {
       survey.commit = max(survey.commit, state.commit)
       // A snapshot of the leader has replaced the entries.
       if survey.entries.take(commit: state.commit) == .begin { breaks.append(.log) }
-      if state.term == 1, state.vote != 0 { survey.isRestored = true }
+      if state.isOfRestore { survey.isRestored = true }
     case .snapshot:
       tail?.write.takeOther(.snapshot, at: record.offset)
       let snapshot = try WALSnapshot(decoding: data)
@@ -115,7 +115,7 @@ struct LogSurveyor {
       ordinal: ordinal,
       isConfChange: entry.type != .normal
     ) {
-    case .none: break
+    case .none, .replace: break
     case .begin:
       if let damage {
         breaks.append(.damage(place: damage.place, observed: damage.observed))
@@ -125,17 +125,8 @@ struct LogSurveyor {
         breaks.append(.log)
       }
       damage = nil
-    case .replace(let index):
-      guard index <= survey.commit else { break }
-      pass("entry \(index) is written again, \(survey.commit) is committed", at: place)
-    case .follow:
-      if let damage { pass(damage.observed, at: damage.place) }
-      damage = nil
+    case .follow: damage = nil
     }
-  }
-
-  private mutating func pass(_ observed: String, at place: LogPlace) {
-    survey.passedDamage.append("\(place.file) offset \(place.offset): \(observed)")
   }
 
   /// Keeps the survey before the first damage of the last segment.

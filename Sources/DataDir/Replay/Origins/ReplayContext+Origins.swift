@@ -9,18 +9,12 @@ internal import SchemaFormat
 extension ReplayContext {
   /// Compares a database that is older than the log with the entries that may have written its
   /// rows.
-  ///
-  /// Also applies the entries after the database's last one, unless the replay ends with the
-  /// database.
   func replayLater(than stored: StoredDatabase, _ early: EarlyReplay? = nil) throws -> ReplayReport
   {
-    var report = ReplayReport(path: path, firstIndex: stored.consistentIndex &+ 1)
-    if !endsWithDatabase { report = try ReplayRun(self, Assumptions(), compares: false).run() }
+    var report = ReplayReport(firstIndex: stored.consistentIndex &+ 1)
     let last = stored.consistentIndex
     let search = try search(in: stored, early)
     let (origins, lost) = (search.origins, search.lost)
-    report.faults += stored.damage
-    if !origins.isWhole { report.faults.append(stored.unreadableRows) }
     let isReached = survey.indexes?.contains(last) ?? false
     let admitsAll =
       stored.buckets[.alarm, default: []].isEmpty
@@ -47,11 +41,10 @@ extension ReplayContext {
         (areRowsSound ? try lost.ofKeys(origins, self) : [])
         + lost.ofSmallBuckets(isForced: !survey.entries.droppedByForce.isEmpty)
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
-      if verdict.proven == 0, report.lostWrites.isEmpty,
-        stored.buckets[.alarm, default: []].isEmpty,
-        !admitsAll
-      {
-        report.deniedKeyCount = lost.countKeysWithoutPut(origins)
+      if verdict.proven == 0, report.lostWrites.isEmpty, !admitsAll {
+        // A few puts may come from one client without permission; an alarm refuses all clients.
+        let count = lost.countKeysWithoutPut(origins)
+        if count >= 8 || stored.buckets[.alarm]?.isEmpty == false { report.deniedKeyCount = count }
       }
     }
     report.hasUntracedEnd = origins.attempts.suffix(8).contains {

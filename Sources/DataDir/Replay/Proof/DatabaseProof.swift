@@ -46,8 +46,6 @@ struct DatabaseProof {
   private(set) var buckets: [BucketProof] = []
   /// Revision of the database minus the revision that the log's entries lead to.
   private(set) var drift: Int64 = 0
-  /// Errors, one line each.
-  private(set) var faults: [String] = []
 
   init(
     _ stored: StoredDatabase,
@@ -59,30 +57,22 @@ struct DatabaseProof {
     self.rules = rules
     self.isAfterBackup = isAfterBackup
     self.readSums = readSums
-    faults = stored.damage
   }
 
   /// Rows of bucket `key`.
   var rows: RowCounts { rowProof?.counts ?? RowCounts() }
 
   /// Compares what can be compared after an entry was applied.
-  mutating func reach(
-    _ machine: StateMachine,
-    _ rows: ReplayedRows,
-    _ entry: UInt64,
-    term: UInt64 = 0
-  ) throws {
+  mutating func reach(_ machine: StateMachine, _ rows: ReplayedRows, _ entry: UInt64) throws {
     if index == nil {
       guard entry == stored.consistentIndex else { return }
-      if let found = stored.term, found != term {
-        faults.append(
-          "\(stored.name): consistent index \(entry) has term \(found), but term \(term) in the WAL"
-        )
-      }
       try compareRows(machine, rows, last: nil)
       index = entry
       buckets = try compareBuckets(machine)
     } else if let later = laterRevision, machine.revision >= later {
+      // The entry of the database's compaction may follow that of its last row.
+      let hasCompacted = max(machine.compactRevision, 0) >= stored.scheduledCompactRevision
+      guard hasCompacted || machine.revision > later else { return }
       laterRevision = nil
       if machine.revision == later { try compareLaterRows(machine, rows, entry) }
     } else if mayMatchLater(machine) {
@@ -135,10 +125,6 @@ struct DatabaseProof {
     lastIndex: UInt64
   ) throws {
     if index == nil {
-      faults.append(
-        "\(stored.name) has applied entry \(stored.consistentIndex), but the WAL's valid entries "
-          + "end at \(lastIndex)"
-      )
       try compareRows(machine, rows, last: machine.revision)
       index = lastIndex
       isAtEnd = true
@@ -155,9 +141,6 @@ struct DatabaseProof {
     revision = machine.revision
     try machine.finishCompactions(through: compactionLimit)
     let found = try readSums()
-    if !found.isWhole, !isNew {
-      faults.append(stored.unreadableRows)
-    }
     let proof = RowProof(
       of: found,
       against: rows,
@@ -200,23 +183,6 @@ struct DatabaseProof {
     revision = machine.revision
     drift = 0
     buckets = try compareBuckets(machine)
-  }
-
-  /// A remark for the reader if the database is at another revision than its log entries lead to.
-  ///
-  /// > Source: problems.md, Cross-member inconsistency: etcd#13766, etcd#14685.
-  var remark: String? {
-    if let staleIndex, let index {
-      return "the rows are those of entry \(index), but the consistent index is \(staleIndex): a "
-        + "server would apply the entries in between again (etcd#13766, etcd#14685)"
-    }
-    guard drift != 0 else { return nil }
-    let found =
-      "the database is at revision \(revision + drift), but its entries lead to \(revision)"
-    return drift > 0
-      ? "\(found): some were applied more than once (etcd#13766; after a crash during a "
-        + "defragmentation, etcd#14685), or it belongs to another WAL"
-      : "\(found): some of their rows are lost (etcd#13766)"
   }
 
   private func compareBuckets(_ machine: StateMachine) throws -> [BucketProof] {

@@ -134,7 +134,7 @@ extension ReplayReport {
   func fitsBetter(than other: ReplayReport) -> Bool { misfit < other.misfit }
 
   private var misfit: (Int, Int, Int) {
-    let others = faults.count + (drift != 0 ? 1 : 0) + (staleIndex != nil ? 1 : 0)
+    let others = (drift != 0 ? 1 : 0) + (staleIndex != nil ? 1 : 0)
     return (isStopped ? 1 : 0, differentCount + others, unpairedCount)
   }
 }

@@ -43,8 +43,6 @@ package struct StoredDatabase: Sendable {
   package private(set) var buckets: [EtcdBucket: [StoredRow]] = [:]
   /// Damage in these buckets, one line each.
   package private(set) var damage: [String] = []
-  /// The line for rows that could not be read.
-  var unreadableRows: String { "\(name): rows are damaged; `assay verify` shows where" }
 
   /// Reads all buckets except `key`.
   ///

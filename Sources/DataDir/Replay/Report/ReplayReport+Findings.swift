@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
-internal import Findings
+package import Findings
 internal import SchemaFormat
 
 /// What `verify` reports about a replay.
@@ -65,16 +65,17 @@ extension ReplayReport {
         )
       )
     }
-    // A smaller number may come from one client without permission.
-    if deniedKeyCount >= 8 {
+    if deniedKeyCount > 0 {
       collector.add(
         Finding(
           .outcomesUnknown,
           at: Place(file: file, bucket: EtcdBucket.key.rawValue, index: logFirstIndex),
-          observed: "no row from any entry, although they put \(grouped(deniedKeyCount)) keys",
+          observed:
+            "no row from any entry, although they put \(countedGrouped(deniedKeyCount, "key"))",
           expected: "the rows of these puts",
-          consequence: "either auth has refused every write, or the database is that of another "
-            + "cluster with the same ids; verify it together with a backup or the other members"
+          consequence: "either an alarm or auth has refused every write, or the database is that "
+            + "of another cluster with the same ids; if it was copied here, give `assay repair` "
+            + "the option --keep wal"
         )
       )
     }
@@ -85,7 +86,7 @@ extension ReplayReport {
   ///
   /// If the database is at another revision than its log entries lead to, all later rows differ.
   /// Then only the first one is reported, with the cause.
-  func findings(in file: String?) -> [Finding] {
+  package func findings(in file: String?) -> [Finding] {
     let isShifted = drift != 0 && rows.different > 0
     var found = findingsOfOrigins(in: file)
     if let staleIndex, let provenIndex {

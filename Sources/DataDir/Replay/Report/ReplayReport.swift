@@ -3,30 +3,18 @@ internal import SchemaFormat
 
 /// The result of replaying a log, and its comparison with the database.
 package struct ReplayReport: Sendable {
-  /// The path as the caller gave it.
-  package var path: String
   /// Index of the first entry that was applied.
   package var firstIndex: UInt64
   /// Index of the last entry that was applied; one less than the first if there was none.
   package var lastIndex: UInt64
   /// Term of that entry.
   package var term: UInt64 = 0
-  /// Highest commit index in the log.
-  package var commit: UInt64 = 0
-  /// Text that says which state the replay began with.
-  package var base = ""
-  /// Text that names the release whose rules were applied.
-  package var rules = ""
   /// Current revision at the end.
   package var revision: Int64 = 1
   /// Revision of the last compaction; -1 if there was none, as servers report it.
   package var compactRevision: Int64 = -1
   /// HashKV at the end, as a server of that release computes it.
   package var hashKV: UInt32 = 0
-  /// Leases at the end.
-  package var leaseCount = 0
-  /// Members at the end.
-  package var memberCount = 0
 
   /// First entry of a log that begins later than the database; nil for other logs.
   package var logFirstIndex: UInt64?
@@ -61,7 +49,7 @@ package struct ReplayReport: Sendable {
   package var refusedWrites: [UInt64] = []
   /// Entries that count as applied and have left no trace, if the log begins later.
   var lostWrites: [LostWrite] = []
-  /// Number of keys whose put has no row, if auth is on and no entry has a row; otherwise 0.
+  /// Number of keys whose put has no row, if auth or an alarm is on and no entry has a row; otherwise 0.
   var deniedKeyCount = 0
   /// The first entry that the database has applied, and that `--force-new-cluster` has dropped.
   var droppedIndex: UInt64?
@@ -75,30 +63,16 @@ package struct ReplayReport: Sendable {
   var mismatches: [RowMismatch] = []
   /// The first rows that differ: of bucket `key` in revision order, then one of each other bucket.
   package var differences: [ReplayDifference] = []
-  /// Errors in the log or the database, one line each.
-  package var faults: [String] = []
-  /// Remarks for the reader of the report, one line each.
-  package var remarks: [String] = []
 
   /// Creates the report of a replay that begins with an entry.
-  init(path: String, firstIndex: UInt64) {
-    self.path = path
+  init(firstIndex: UInt64) {
     self.firstIndex = firstIndex
     lastIndex = firstIndex - 1
   }
 
-  /// The first row that differs.
-  package var firstDifference: ReplayDifference? { differences.first }
-
   /// Number of rows that differ, in all buckets.
   package var differentCount: Int {
     buckets.reduce(rows.different) { $0 + $1.counts.different }
-  }
-
-  /// Whether there are no errors and no differences; unproven rows are no error.
-  package var isClean: Bool {
-    faults.isEmpty && differentCount == 0 && staleIndex == nil && refusedWrites.isEmpty
-      && untraced == nil && lostWrites.isEmpty
   }
 }
 
