@@ -26,7 +26,7 @@ struct LedgerClient {
 
   /// Makes some requests, and perhaps a compaction.
   mutating func write(_ count: ClosedRange<Int>) throws {
-    try choices.steps(count) { _ in
+    try choices.steps(usually: count) { _ in
       number += 1
       if !features.isEmpty, choices.chance(1, in: 3) {
         return try use(choices.element(of: features))
@@ -91,7 +91,13 @@ struct LedgerClient {
 
   private mutating func note(_ changes: Changes, isConditional: Bool = false) throws {
     guard case .status(let status) = try ask(.status) else { throw Falsified("no status") }
+    choices.note("entry \(status.appliedIndex): \(Self.text(of: changes))")
     ledger.append(changes, index: status.appliedIndex, isConditional: isConditional)
+  }
+
+  private static func text(of changes: Changes) -> String {
+    let texts = changes.map { "\($1 == nil ? "deletes" : "writes") \($0.text)" }
+    return texts.isEmpty ? "no change" : texts.sorted().joined(separator: ", ")
   }
 
   private mutating func writeKey(isFull: Bool) throws {
@@ -116,8 +122,9 @@ struct LedgerClient {
       let raised = possibleAlarms.filter { ledger.state[$0] == nil }
       try note(Dictionary(uniqueKeysWithValues: raised.map { ($0, Ledger.Value()) }))
     case 6, 7, 8:
-      // As Kubernetes writes; one in three has an outdated revision.
-      let known = (ledger.state[item]?.revision ?? 0) + (kind == 8 ? 1 : 0)
+      // As Kubernetes writes; one in three expects another revision that the cluster has had.
+      var known = ledger.state[item]?.revision ?? 0
+      if kind == 8 { known += known < ledger.revision ? 1 : -1 }
       let compare = Compare.with {
         ($0.key, $0.target, $0.targetUnion) = (key, .mod, .modRevision(known))
       }

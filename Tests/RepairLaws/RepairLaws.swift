@@ -81,7 +81,10 @@ package enum RepairLaws {
       guard let outcome = try trial.repair() else {
         // So does a revision that is too high; such a member of several is replaced.
         let isMark = isIndex || trial.traces.lastRevision > cluster.ledger.revision
-        return try choices.hold(hasPeers && isMark, "refused")
+        // No copy of a value outvotes another, so it takes the entry to tell which is right.
+        let isDisputed =
+          kind == "key value" && !sources.isEmpty && !trial.oracle.beginsWithFirstWrite
+        return try choices.hold(hasPeers && isMark || isDisputed, "refused")
       }
       if trial.oracle.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
         // A learner cannot stay beside a result that is not proven.
@@ -251,8 +254,8 @@ package enum RepairLaws {
       let trial = try lone(choices, traffic, hasTwin: choices.chance(1, in: 5))
       // Nothing may show that the last whole entry was committed.
       let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
-      let isLogged = trial.oracle.beginsWithFirstWrite || trial.oracle.firstLoggedCount != nil
-      try checkConsistent(trial, atLeast: isLogged && trial.files.hasPlainDamage ? whole : 0)
+      let isPlain = trial.oracle.beginsWithFirstWrite && trial.files.hasPlainDamage
+      try checkConsistent(trial, atLeast: isPlain ? whole : 0)
     }
   }
 
@@ -261,8 +264,7 @@ package enum RepairLaws {
     let choices = trial.choices
     guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
       return try choices.hold(
-        proven == 0
-          || trial.sources.contains { $0.relation == .fork } && !trial.oracle.beginsWithFirstWrite,
+        proven == 0,
         "refused, although the log has the first \(proven) writes"
       )
     }
@@ -271,14 +273,6 @@ package enum RepairLaws {
       choices.tally(
         "a likely state that never existed",
         if: trial.oracle.count(ofStateOf: outcome) == nil
-      )
-      let isPlain =
-        trial.oracle.beginsWithFirstWrite && proven > 0 && trial.files.copiedBackup == nil
-
-        && trial.sources.allSatisfy { $0.relation == .own }
-      try choices.hold(
-        !isPlain || trial.files.mayHaveChangedValues,
-        "--consistent gives a state that is not proven"
       )
       return try trial.oracle.check(outcome)
     }

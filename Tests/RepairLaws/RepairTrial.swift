@@ -70,7 +70,7 @@ struct RepairTrial {
       }
       let isLast = cluster.memberCount == 1 || goal.goesOnAlone
       switch refused?.verdict {
-      case .refused(.databaseConflicts): goal.keptHistory = parts.popLast()
+      case .refused(.databaseConflicts), .sound: goal.keptHistory = parts.popLast()
       case .refused(.conflict(let one, _, _)):
         let isForeign = sources.contains { $0.path == one && $0.relation != .own }
         let conflicting = isForeign ? [one] : refused?.conflictingPaths ?? []
@@ -195,6 +195,11 @@ struct RepairTrial {
     where cluster.isForced && !goal.goesOnAlone && oracle.loggedCount < ledger.count
       && plan.report.facts.members.count(where: { !$0.isLearner }) > 1:
       return nil
+    // The warning says to give `--keep` if the database was copied.
+    case .sound
+    where files.copiedBackup != nil && plan.report.findings.contains(where: \.advisesKeep):
+      refused = plan
+      return nil
     case .sound:
       choices.tally("sound")
       try disk.rename("m1", to: "new")
@@ -205,15 +210,23 @@ struct RepairTrial {
       try carryOut(plan, on: disk)
       isRepaired = true
     }
+    // Beside this warning, `repair` says that nothing is proven. A healthy member must not get it.
+    let isDoubted =
+      files.files != cluster.files
+      && plan.report.findings.contains { $0.problem == .outcomesUnknown }
     return Outcome(
       served: try server.serve(disk),
-      grade: isRepaired ? plan.proof?.grade ?? .unproven : .whole,
+      grade: isRepaired ? plan.proof?.grade ?? .unproven : isDoubted ? .unproven : .whole,
       losses: plan.losses,
       buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : []),
       isRepaired: isRepaired,
       openClauses: isRepaired ? plan.proof?.openClauses ?? [] : []
     )
   }
+}
+
+extension Finding {
+  fileprivate var advisesKeep: Bool { consequence.contains("--keep wal") }
 }
 
 extension Proof {

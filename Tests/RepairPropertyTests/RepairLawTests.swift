@@ -1,5 +1,6 @@
 import PropertyTesting
 import RepairLaws
+import SchemaFormat
 import TestRunning
 import Testing
 
@@ -139,6 +140,18 @@ struct `repair under damage` {
 
   @Test func `auth, repeated values and larger transactions hide no loss`() throws {
     try RepairLaws.alone(.varied, cases: 10).sample()
+  }
+
+  @Test(.enabled(if: triesAllCases, "it takes minutes in a debug build; set ASSAY_ALL_CASES"))
+  func `a failing case shrinks to a few writes and one damage, and prints them`() throws {
+    let forgetful = LedgerServer([.key]) { _ in [:] }
+    let law = RepairLaws.alone(server: forgetful)
+    let found = try #require(
+      (1...20).lazy.compactMap { law.search(seed: 1, case: $0, shrinkRuns: 200) }.first
+    )
+    let writes = found.notes.count { $0.contains(/entry \d+:/) }
+    let damages = found.notes.count { $0.contains(": m1") }
+    #expect((1...4).contains(writes) && damages <= 1 && found.foundChoiceCount > 100, "\(found)")
   }
 
   @Test(arguments: try RareCase.sample())

@@ -25,7 +25,10 @@ extension PlannedRepair {
       let path = shown(plan.path)
       guard plan.report.kind == .dataDir else { return ["nothing to repair: \(path) has no error"] }
       let outlook = obstacle ?? "etcd starts on \(path) and serves everything"
-      return ["nothing to repair: \(outlook)"] + quorumLines
+      let doubts = plan.report.findings.filter { $0.problem == .outcomesUnknown }.map {
+        "not proven: \($0.observed); `assay verify` says what that may mean"
+      }
+      return ["nothing to repair: \(outlook)"] + doubts + quorumLines
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):

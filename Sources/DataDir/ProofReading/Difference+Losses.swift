@@ -43,8 +43,6 @@ extension Difference {
       )
     }
     losses += [replacedKeys].compactMap { $0 }
-    // A state that is put together from rows may be later than an entry that it does not show.
-    let knowsOrder = proof.outcome(of: .base) == .holds
     var rest: [Change] = []
     for change in changes {
       // What another history has is told as that, and not as a later write.
@@ -65,7 +63,9 @@ extension Difference {
     losses += Self.losses(of: rest.filter { !isReplaced($0) && listed.insert($0.key).inserted })
     for (bucket, names) in names where !names.isEmpty {
       let kind = losses.first { $0.subject == .bucket(bucket) }?.kind ?? .mayBeLost
-      losses.append(HashedLoss(kind: kind, subject: .bucket(bucket), names: names))
+      losses.append(
+        HashedLoss(kind: kind, subject: .bucket(bucket), names: bucket == .auth ? [] : names)
+      )
     }
     let touched = HashedLoss(kind: .doubtful, subject: .keptRows(.damagedPage), keys: touchedKeys)
     return losses + (touchedKeys.isEmpty ? [] : [touched])

@@ -31,18 +31,23 @@ package struct Difference {
 
   /// The changes of keys, source by source.
   package private(set) var changes: [Change] = []
-  /// The leases, users and roles.
+  /// The leases, users and roles, and the setting whether auth is on.
   package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
   /// Hashes of the keys that are served from a row which damage has touched.
   package private(set) var touchedKeys: Set<UInt64> = []
   /// The keys that the member's database has otherwise, if that may be a foreign one.
   private(set) var replacedKeys: HashedLoss?
+  /// Whether an entry that the result does not show is later than it.
+  ///
+  /// That is not known of a state that is put together from rows, or may be of another history.
+  let knowsOrder: Bool
 
   /// Compares the result of a claim with the sources of its proof.
   ///
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources
   package init(of claim: Claim, by proof: Proof, in sources: [SourceFacts]) {
     let result = ServedState(claim, proof)
+    knowsOrder = proof.outcome(of: .base) == .holds && result.doubtedBases.isEmpty
     // The leader sends a member of several what the others have beyond it.
     let sources = sources.filter { claim.result.isAlone || $0.isOwn || result.isObjected(to: $0) }
     let rows = UnservedRows(result, in: sources)
@@ -53,12 +58,13 @@ package struct Difference {
         Change(key: $0, place: .entry($1), path: source.path)
       }
     }
-    names = [EtcdBucket.lease, .authUsers, .authRoles].map { bucket in
+    names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
     touchedKeys = rows.touchedKeys
     guard let own = sources.first?.database,
-      result.mayBeForeign(own) || own.contradiction != nil && proof.outcome(of: .link) != .holds
+      result.mayBeForeign(sources[0])
+        || own.contradiction != nil && proof.outcome(of: .link) != .holds
     else { return }
     let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
     let keys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
@@ -73,9 +79,9 @@ package struct Difference {
     beside result: ServedState
   ) -> [[UInt8]] {
     let (ours, first) = (result.proof.settings, result.firstOpenIndex(of: source))
-    let isDoubted = result.objections.contains {
-      $0.subject == .anything || $0.subject == .bucket(bucket)
-    }
+    let isDoubted =
+      !result.doubtedBases.isEmpty
+      || result.objections.contains { $0.subject == .anything || $0.subject == .bucket(bucket) }
     let logged = (source.log?.changes ?? []).filter { $0.bucket == bucket }
     let present = ours.names(in: bucket)
     // A state that is put together from rows has the buckets of the member's database.
@@ -85,7 +91,7 @@ package struct Difference {
       guard change.index <= last, !result.hasRivalLog(source) else { return true }
       return change.index >= first && isDoubted && bucket != .lease
         && change.name.map(present.contains) == false
-    }.compactMap(\.name)
+    }.compactMap { bucket == .auth ? [] : $0.name }
     guard let database = source.database else { return names }
     // A higher index beside a lower revision is one from before a restore.
     let isLevel = source.isOwn || database.revision == result.revision
@@ -112,6 +118,8 @@ struct ServedState {
   let lastIndex: UInt64
   /// The revision up to which its first state is compacted.
   let compaction: Int64
+  /// The paths of the base databases that are not proven to belong to the member's WAL.
+  let doubtedBases: [String]
   /// Whether it is what its entries make of a state that the cluster had.
   let isExact: Bool
   /// Whether the operator has given up the member's database.
@@ -124,7 +132,11 @@ struct ServedState {
     (self.proof, lastIndex, compaction) = (proof, claim.lastIndex, claim.start.compaction)
     objections = Proof.Clause.allCases.flatMap(proof.objections)
     newest = NewestRows(proof.rows) { $0.sum.main <= proof.lastRevision }
-    isExact = [.base, .link, .run].allSatisfy { proof.outcome(of: $0) == .holds }
+    doubtedBases = objections.compactMap {
+      if case .unprovenSource(let path) = $0.subject { path } else { nil }
+    }
+    isExact =
+      doubtedBases.isEmpty && [.base, .link, .run].allSatisfy { proof.outcome(of: $0) == .holds }
     puts = ContentTable(proof.entries.writes, onlyPuts: true)
     setsDatabaseAside = claim.setsDatabaseAside
   }
@@ -139,16 +151,10 @@ struct ServedState {
 
   func isObjected(to source: SourceFacts) -> Bool { objections.contains { $0.path == source.path } }
 
-  /// Whether nothing ties a database to the entries.
-  func mayBeForeign(_ database: DatabaseFacts) -> Bool {
-    objections.contains { $0.subject == .unprovenSource(database.path) }
-  }
-
-  /// The paths of the base databases that are not proven to belong to the member's WAL.
-  var doubtedBases: [String] {
-    proof.objections(to: .link).compactMap {
-      if case .unprovenSource(let path) = $0.subject { path } else { nil }
-    }
+  /// Whether nothing ties the database of a source to the entries.
+  func mayBeForeign(_ source: SourceFacts) -> Bool {
+    doubtedBases.contains(source.database?.path ?? "")
+      || !doubtedBases.isEmpty && source.hasNoRowOfItsLog
   }
 
   /// Whether a source has rows or entries of another history.
@@ -172,7 +178,7 @@ struct ServedState {
   /// Returns the first entry of a source of which neither the proof nor its rows tell the effect.
   func firstOpenIndex(of source: SourceFacts) -> UInt64 {
     let applied = source.database.flatMap {
-      $0.isWhole && $0.contradiction == nil && !mayBeForeign($0) ? $0.index : nil
+      $0.isWhole && $0.contradiction == nil && !mayBeForeign(source) ? $0.index : nil
     }
     let known = max(
       isExact && proof.pathsOfHistory.contains(source.path) ? lastIndex : 0,

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import Findings
 internal import RepairProof
 internal import SchemaFormat
 
@@ -44,8 +45,10 @@ struct UnservedRows {
     let newest =
       trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
     let isRival = result.isRival(source)
-    // Clients may have read any row of a member's foreign database.
-    let isServed = source.isOwn && (database.contradiction != nil || result.setsDatabaseAside)
+    // Clients may have read any row of a member's foreign database. One whose index is too low has
+    // the rows of its WAL.
+    let mayBeForeign = ![nil, .indexBehindRows].contains(database.contradiction)
+    let isServed = source.isOwn && (mayBeForeign || result.setsDatabaseAside)
     let shared =
       isServed ? 0 : database.rows.last { $0.isPut && result.proof.rows.has($0) }?.sum.main ?? 0
     let changed = newest.all.filter { row in

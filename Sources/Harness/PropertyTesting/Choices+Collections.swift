@@ -81,6 +81,11 @@ extension Choices {
     try steps(0...count, planned: tape.isReplay ? 0 : count, step)
   }
 
+  /// Runs a number of steps from a range in a random case; a failing case may lose all but one.
+  package func steps(usually count: ClosedRange<Int>, _ step: (Int) throws -> Void) rethrows {
+    try steps(1...count.upperBound, planned: tape.plannedCount(count), step)
+  }
+
   private func steps(
     _ count: ClosedRange<Int>,
     planned: Int,

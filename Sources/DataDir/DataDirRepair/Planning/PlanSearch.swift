@@ -7,6 +7,7 @@ internal import Findings
 internal import Histories
 internal import RepairProof
 internal import Replay
+internal import SchemaFormat
 
 /// Searches for the repair that loses least, and among those changes least.
 ///
@@ -61,8 +62,12 @@ struct PlanSearch {
     if let consistent, !goal.isConsistent, consistent.hasSameKeys(as: plan) {
       if plan.proof?.grade != .unproven || consistent.proof?.grade != .earlier { return plan }
       let named = Set(plan.losses.flatMap(\.keys))
-      let costsMore = consistent.losses.contains {
-        if case .leasesOfKeys = $0.subject { true } else { !named.isSuperset(of: $0.keys) }
+      let costsMore = consistent.losses.contains { loss in
+        switch loss.subject {
+        case .leasesOfKeys: true
+        case .bucket(.auth): !plan.losses.contains { $0.subject == loss.subject }
+        case _: !named.isSuperset(of: loss.keys)
+        }
       }
       if !costsMore, !plan.losses.contains(where: \.isCertain) { return consistent }
     }

@@ -1,3 +1,4 @@
+internal import BoltFormat
 internal import BoltStore
 internal import ByteCoding
 internal import DataDirAdvice
@@ -156,6 +157,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
         return nil
       }
       file = try copyWithoutSync(path, to: newDatabase)
+      try fillUnusedEnd(of: file, at: newDatabase)
       for range in plan.wipedRanges {
         try file.write([UInt8](repeating: 0, count: range.count), at: range.lowerBound)
       }
@@ -171,6 +173,16 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     }
     if !plan.edits.isEmpty { try plan.edits.apply(to: newDatabase, of: fileSystem) }
     return file
+  }
+
+  /// etcd starts on a database whose last free pages are cut off, but our engine does not change one.
+  private func fillUnusedEnd(of file: any WritableFile, at path: String) throws(FileError) {
+    let database = try DatabaseFile(try fileSystem.open(path), name: "db")
+    guard let meta = database.activeMeta.flatMap({ database.metas[$0] }),
+      let end = meta.highWaterMark.byteOffset(pageByteCount: database.pageByteCount),
+      end > database.byteCount
+    else { return }
+    try file.truncate(to: end)
   }
 
   /// Writes log and snapshots.

@@ -35,17 +35,6 @@ struct LinkClause {
     return [Objection(.lost, .entries(first...start.index))] + doubts(about: path)
   }
 
-  /// Whether some writes have a put up to an entry, and no page has the row of any of them.
-  private func lacks(
-    _ writes: ArraySlice<HashedWrite>,
-    upTo index: UInt64,
-    _ database: DatabaseFacts
-  ) -> Bool {
-    let puts = ContentTable(writes, onlyPuts: true)
-    return writes[0...index].contains { $0.kind == .put } && database.rows.contains(where: \.isPut)
-      && !database.rows.contains { puts.contains($0.content) }
-  }
-
   /// Whether the WAL beside a database has another term or other members, and none of its rows.
   private func isStranger(_ database: DatabaseFacts, in source: SourceFacts) -> Bool {
     guard !pool.claim.setsLogAside, let log = source.log, let index = database.index else {
@@ -53,8 +42,7 @@ struct LinkClause {
     }
     let term = log.entries[index...index].first?.term
     let hasOtherTerm = term != nil && database.term ?? term != term
-    return (hasOtherTerm || !database.hasMembersOfLog)
-      && lacks(log.writes[...], upTo: index, database)
+    return (hasOtherTerm || !database.hasMembersOfLog) && source.hasNoRowOfItsLog
   }
 
   /// Whether the base lacks the writes before its index, and has one after it: its root page is old.
@@ -89,8 +77,9 @@ struct LinkClause {
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
     if case .restored(_, let isVouchedFor) = pool.claim.base {
+      // A bump gives the entries the same revisions after any backup.
       return pool.own.log?.restoreIndex == start.index
-        && (isVouchedFor || isConfirmedByMember)
+        && (isVouchedFor || start.revision == database.revision && isConfirmedByMember)
     }
     guard !isStranger(database, in: base) else { return false }
     // A database is not that of the WAL beside it if it is older than a snapshot there, since etcd
@@ -106,15 +95,15 @@ struct LinkClause {
         && piece.indexes.lowerBound <= piece.log.repairedIndex
     }
     guard !crossesRepair else { return isConfirmedByMember }
-    // A database belongs with the WAL beside it, and so with every log that shares an entry.
-    let isBeside = pool.run.pieces.contains { $0.log.path == base.log?.path }
-
     let isLeftover = base.isOwn && base.path != pool.own.path && pool.isOfHistory(pool.own)
-    if isCurrent, isBeside || pool.sharesEntry(base.log) || isLeftover {
-      return true
-    }
+    if isCurrent, isOfRun(base.log) || isLeftover { return true }
     return start.index > pool.repairedIndex
       && (overlaps(database) || isConfirmedByMember || isConfirmedBesideRun)
+  }
+
+  /// A database belongs with the WAL beside it, and so with every log that shares an entry.
+  private func isOfRun(_ log: LogFacts?) -> Bool {
+    pool.run.pieces.contains { $0.log.path == log?.path } || pool.sharesEntry(log)
   }
 
   /// Whether the run has written the newest row of the base, and no write around those rows is
@@ -150,7 +139,7 @@ struct LinkClause {
     else { return false }
     let shared = tree.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
     let isLevel =
-      source.isOwn && tree.showsEnd
+      source.isOwn && tree.showsEnd && isOfRun(source.log)
       && tree.index.flatMap { pool.history.moments[$0]?.revision } == tree.revision
     return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
       && (shared.last?.sum.main ?? 0 > start.revision || isLevel)

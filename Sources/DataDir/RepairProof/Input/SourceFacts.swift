@@ -40,6 +40,15 @@ package struct SourceFacts: Sendable {
   /// Describes a path at which nothing can be read.
   package init(path: String) { self.path = path }
 
+  /// Whether its database has rows and has applied puts of its WAL, but has no row of that WAL.
+  package var hasNoRowOfItsLog: Bool {
+    guard let log, let database, let index = database.index else { return false }
+    let puts = ContentTable(log.writes[...], onlyPuts: true)
+    return log.writes[0...index].contains { $0.kind == .put }
+      && database.rows.contains(where: \.isPut)
+      && !database.rows.contains { puts.contains($0.content) }
+  }
+
   /// The highest index that it shows as committed.
   var commit: UInt64 { max(log?.commit ?? 0, database?.index ?? 0, snapshotIndex) }
 
