@@ -143,7 +143,7 @@ struct ClusterAdviceTests {
       total.acceptLoss()
     }
     let last = plan.steps.last?.command ?? (plan.summary.contains("Start no") ? plan.summary : "")
-    guard let restore = last.firstMatch(of: /assay snap restore \S+/) else {
+    guard let restore = last.firstMatch(of: /assay restore \S+/) else {
       return try start(total, by: plan, choices)
     }
     let member = "--name m1 --initial-cluster m1=http://m1:2380 --initial-advertise-peer-urls"

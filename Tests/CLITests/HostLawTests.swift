@@ -93,7 +93,7 @@ struct HostLawTests {
     let hosts = try Hosts()
     let source = "ssh://cp\(hosts.scratch.path("m1"))/member/snap/db"
     let run = try hosts.run(
-      "assay snap restore \(source) --data-dir new --accept-loss --rsh 'ssh -p 2222'"
+      "assay restore \(source) --data-dir new --accept-loss --rsh 'ssh -p 2222'"
     )
     #expect(run.output.contains("has later ones"), "\(run)")
     #expect(try run.status == 0 && hosts.run("assay verify new").status == 0, "\(run)")

@@ -125,7 +125,7 @@ struct HostTests {
   }
 
   @Test func `a backup gets its digest in the same run`() throws {
-    #expect(try hosts.run("assay snap backup m2 new.db --digest new.digest").status == 0)
+    #expect(try hosts.run("assay backup m2 new.db --digest new.digest").status == 0)
     #expect(try hosts.run("assay verify -v m2 new.digest").output.contains("new.digest proves"))
   }
 }

@@ -42,7 +42,7 @@ struct LeftOutTests {
     let desk = try Desk("cp -R '\(member)' m && cp m/member/snap/db alone")
     #expect(try desk.run("assay restore m/member/snap/db --data-dir new --accept-loss").status == 0)
     for source in ["m", "alone"] {
-      let whole = try desk.run("assay snap restore \(source) --data-dir from-\(source)")
+      let whole = try desk.run("assay restore \(source) --data-dir from-\(source)")
       #expect(whole.status == 0 && !whole.output.contains("missing"), "\(whole)")
     }
     #expect(try desk.run("assay diff new from-m").status == 4)
@@ -71,14 +71,14 @@ struct LeftOutTests {
 
   @Test func `a backup of an earlier state names the v2 keys that it leaves out`() throws {
     let member = Repository.path("Fixtures/etcd-3.4")
-    let run = try Desk("true").run("assay snap backup '\(member)' new.db --revision 5468")
+    let run = try Desk("true").run("assay backup '\(member)' new.db --revision 5468")
     #expect(run.status == 0 && run.output.contains("leaves out 5 keys of the v2 API"), "\(run)")
   }
 
   @Test func `a restore in place names the v2 keys of the member that it replaces`() throws {
     let desk = try Desk("cp -R '\(Repository.path("Fixtures/etcd-3.4"))' old")
     for (member, hasKeys) in [("old", true), ("d", false)] {
-      let run = try desk.run("assay snap restore backup.db --data-dir \(member) --in-place")
+      let run = try desk.run("assay restore backup.db --data-dir \(member) --in-place")
       #expect(run.status == 0 && run.errors.contains("5 keys of the v2 API") == hasKeys, "\(run)")
     }
   }

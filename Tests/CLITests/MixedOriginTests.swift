@@ -108,7 +108,7 @@ struct MixedOriginTests {
     let desk = try Desk(MixedOutage.unpack("rolled"))
     let run = try desk.run("assay verify -v old compacted.db")
     #expect(run.status == 4)
-    let command = try #require(run.output.firstMatch(of: /`(assay snap restore[^`]*)`/)).1
+    let command = try #require(run.output.firstMatch(of: /`(assay restore[^`]*)`/)).1
     #expect(try desk.run(String(command)).status == 0)
     #expect(try desk.keys(of: "NEW") == desk.run("cat compacted.tsv").output)
     let text = try desk.run("rm -r old/member/wal; assay verify -v old compacted.db").output

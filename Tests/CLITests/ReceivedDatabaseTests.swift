@@ -63,11 +63,11 @@ struct ReceivedDatabaseTests {
   }
 
   @Test(arguments: [
-    "cp -R cut new", "assay snap backup cut new", "assay snap restore cut --data-dir new",
+    "cp -R cut new", "assay backup cut new", "assay restore cut --data-dir new",
     "assay repair cut --alone --accept-loss --output new",
     "assay repair cut --alone --accept-loss --in-place; mv cut new",
     "assay repair cut --alone --keep database --accept-loss --output new",
-    "rm cut/member/snap/db; assay snap backup cut new",
+    "rm cut/member/snap/db; assay backup cut new",
     // The WAL then ends before it has recorded the snapshot.
     "truncate -s 1360 cut/member/wal/*; assay repair cut --alone --accept-loss --output new",
   ])
@@ -101,7 +101,7 @@ struct ReceivedDatabaseTests {
     let export = try desk.run("assay export cut --source cut/member/snap/*.snap.db")
     #expect(export.status == 0 && export.output.split(separator: "\n").count == 26, "\(export)")
     #expect(
-      try desk.run("assay snap backup cut new --source cut/member/snap/*.snap.db").status == 0
+      try desk.run("assay backup cut new --source cut/member/snap/*.snap.db").status == 0
     )
     #expect(try desk.run("assay verify new").output.contains("revision 27, 26 keys"))
   }
@@ -109,7 +109,7 @@ struct ReceivedDatabaseTests {
   @Test func `a received database does not hide a damaged WAL`() throws {
     let damage = "printf x | dd of=$(ls ../wal/*.wal) bs=1 seek=1320 conv=notrunc"
     let desk = try Desk(Self.pending + " && truncate -s 1360 ../wal/* && " + damage)
-    let run = try desk.run("assay snap backup cut new")
+    let run = try desk.run("assay backup cut new")
     #expect(run.output.contains("the WAL cannot be read further"), "\(run)")
     #expect(run.output.contains("26.snap.db has later ones"), "\(run)")
   }

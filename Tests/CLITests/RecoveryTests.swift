@@ -74,7 +74,7 @@ struct RecoveryTests {
 
   @Test func `a restore in place puts the old log aside, and raises the revision`() throws {
     let desk = try Desk(large: "mv d/member/wal w")
-    let restore = "assay snap restore backup.db --data-dir d --wal-dir w --in-place"
+    let restore = "assay restore backup.db --data-dir d --wal-dir w --in-place"
     #expect(try desk.run(restore + " --no-bump").status == 0)
     #expect(try desk.run("assay verify d --wal-dir w").output.contains(/revision \d{4},/))
     #expect(try desk.run(restore).status == 0)
@@ -107,7 +107,7 @@ struct RecoveryTests {
 
   @Test func `the keys of two histories are listed, unless they are redacted`() throws {
     let desk = try Desk(
-      "\(three) && assay snap restore m3 --revision 136 --data-dir old --name m3 "
+      "\(three) && assay restore m3 --revision 136 --data-dir old --name m3 "
         + "--initial-cluster m3=$(assay verify -v m3 | awk '/this member$/ { print $3 }')"
     )
     for form in ["simple", "json"] {
@@ -175,7 +175,7 @@ struct RecoveryTests {
     #expect(try desk.run(repair).output.contains("LOSES the changes of revisions 137 and later"))
     #expect(try desk.run(repair + " --accept-loss").status == 1)
     #expect(
-      try desk.run("assay snap restore m1 --before-delete \(key) --data-dir restored").status == 0
+      try desk.run("assay restore m1 --before-delete \(key) --data-dir restored").status == 0
     )
     let wanted = try desk.run("assay export m1 --revision 136").output
     #expect(wanted.contains(key))

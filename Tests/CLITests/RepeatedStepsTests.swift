@@ -33,11 +33,11 @@ struct RepeatedStepsTests {
 
   @Test func `after half of a restore, the plan names what may be lost and where it may be`() throws
   {
-    let desk = try Desk(Self.copyMembers + " && assay snap backup m1 0.db")
-    let cluster = try command("to keep", in: desk.run("assay snap restore 0.db"))
+    let desk = try Desk(Self.copyMembers + " && assay backup m1 0.db")
+    let cluster = try command("to keep", in: desk.run("assay restore 0.db"))
     let urls = try #require(cluster.firstMatch(of: /--initial-cluster (\S+)/)).1
     for name in ["m1", "m2"] {
-      let restore = "assay snap restore 0.db --data-dir \(name) --name \(name) --in-place"
+      let restore = "assay restore 0.db --data-dir \(name) --name \(name) --in-place"
       try #require(
         try desk.run("\(restore) --initial-cluster \(urls) --initial-cluster-token assay-fixtures")
           .status == 0
@@ -60,7 +60,7 @@ struct RepeatedStepsTests {
   @Test func `a member without any data is not healthy beside a backup with keys`() throws {
     let desk = try Desk("rm -r d/member/wal d/member/snap/*")
     let run = try desk.run("assay verify -v d backup.db")
-    let restore = try #require(run.output.firstMatch(of: /`(assay snap restore [^`]*)`/), "\(run)")
+    let restore = try #require(run.output.firstMatch(of: /`(assay restore [^`]*)`/), "\(run)")
     #expect(run.status == 4)
     #expect(try desk.run("\(restore.1) && assay verify -v NEW").status == 0)
   }

@@ -16,6 +16,6 @@ struct SnapShowTests {
     let desk = try Desk("echo damaged > d/member/snap/0000000000000009-0000000000009999.snap")
     let run = try desk.run("assay snap show d")
     #expect(run.errors.contains("0000000000009999.snap is newer, but damaged"), "\(run)")
-    #expect(run.output.contains("000000000000025c.snap"), "\(run)")
+    #expect(run.status == 4 && run.output.contains("000000000000025c.snap"), "\(run)")
   }
 }

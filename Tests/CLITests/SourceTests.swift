@@ -24,7 +24,7 @@ struct SourceTests {
     let desk = try Desk("true")
     try #require(
       try desk.run(
-        "assay snap restore backup.db --data-dir new --bump-revision 1000 --mark-compacted"
+        "assay restore backup.db --data-dir new --bump-revision 1000 --mark-compacted"
       ).status == 0
     )
     #expect(try desk.run("assay diff backup.db new").status == 0)
@@ -49,7 +49,7 @@ struct SourceTests {
   @Test(arguments: ["lease", "key"])
   func `one repair removes every stray bucket`(parent: String) throws {
     let desk = try Desk(
-      "assay snap restore backup.db --data-dir r && printf 'create-bucket \(parent)/x\\n"
+      "assay restore backup.db --data-dir r && printf 'create-bucket \(parent)/x\\n"
         + "create-bucket \(parent)/y\\ncommit\\n' | assay bolt exec r/member/snap/db"
     )
     #expect(try desk.run("assay repair r --output new").status == 1)
@@ -58,7 +58,7 @@ struct SourceTests {
 
   @Test func `the database of a restore is recognized under the log of the old member`() throws {
     let desk = try Desk(
-      "assay snap restore backup.db --data-dir r && cp r/member/snap/db d/member/snap/db"
+      "assay restore backup.db --data-dir r && cp r/member/snap/db d/member/snap/db"
     )
     let run = try desk.run("assay verify d")
     #expect(
@@ -70,22 +70,22 @@ struct SourceTests {
 
   @Test func `a restore that drops keys of the v2 API says so, and needs consent`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
-    let refused = try desk.run("assay snap restore etcd-3.3 --data-dir new")
+    let refused = try desk.run("assay restore etcd-3.3 --data-dir new")
     #expect(refused.status == 4 && refused.output.contains("LOSES 1 key of the v2 API"))
     #expect(try !desk.names().contains("new"))
-    #expect(try desk.run("assay snap restore etcd-3.3 --data-dir new --accept-loss").status == 0)
+    #expect(try desk.run("assay restore etcd-3.3 --data-dir new --accept-loss").status == 0)
     #expect(
-      try desk.run("assay snap backup etcd-3.3 new.db").output.contains("1 key of the v2 API")
+      try desk.run("assay backup etcd-3.3 new.db").output.contains("1 key of the v2 API")
     )
   }
 
   @Test func `a restore in place names the v2 keys, or says that it cannot count them`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
-    _ = try desk.run("assay snap backup etcd-3.3 b.db; cp -R etcd-3.3 m; cp -R m n")
-    let whole = try desk.run("assay snap restore b.db --data-dir m --in-place")
+    _ = try desk.run("assay backup etcd-3.3 b.db; cp -R etcd-3.3 m; cp -R m n")
+    let whole = try desk.run("assay restore b.db --data-dir m --in-place")
     #expect(whole.status == 0 && whole.errors.contains("drops 1 key of the v2 API"), "\(whole)")
     _ = try desk.run("rm -r n/member/wal && touch n/member/wal")
-    let unread = try desk.run("assay snap restore b.db --data-dir n --in-place")
+    let unread = try desk.run("assay restore b.db --data-dir n --in-place")
     #expect(unread.status == 0 && unread.errors.contains("cannot be counted"), "\(unread)")
   }
 

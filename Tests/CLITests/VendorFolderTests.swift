@@ -95,7 +95,7 @@ struct VendorFolderTests {
     )
     let run = try desk.run("assay verify -v \(words)")
     #expect(run.status == 4 && !run.output.contains("--skip-hash-check"), "\(run)")
-    let command = try #require(run.output.firstMatch(of: /assay snap restore b\/monday.db .*/))
+    let command = try #require(run.output.firstMatch(of: /assay restore b\/monday.db .*/))
     #expect(try desk.run("\(command.output) && assay verify -v restored.etcd").status == 0)
   }
 

@@ -30,8 +30,8 @@ struct LeftoverTests {
 
   @Test(arguments: [
     "echo ETCD_FORCE_NEW_CLUSTER=true >> m1.env; cp -a old m1",
-    "assay snap restore old.db --data-dir m1 --name m1 --initial-cluster $CLUSTER"
-      + " --bump-revision 1000000000 --mark-compacted; assay snap restore old.db --data-dir m2"
+    "assay restore old.db --data-dir m1 --name m1 --initial-cluster $CLUSTER"
+      + " --bump-revision 1000000000 --mark-compacted; assay restore old.db --data-dir m2"
       + " --name m2 --initial-cluster $CLUSTER --bump-revision 1000000000 --mark-compacted;"
       + " systemctl start m2",
   ])

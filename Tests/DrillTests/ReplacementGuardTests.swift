@@ -98,7 +98,7 @@ struct ReplacementGuardTests {
       \(cluster.control(1)) --user root:pw snapshot save b.db || exit
       for m in m1 m2 m3; do systemctl stop $m; done
       for m in m1 m2 m3; do
-        rm -r $m && assay snap restore b.db --data-dir $m --name $m --initial-cluster \(urls) &&
+        rm -r $m && assay restore b.db --data-dir $m --name $m --initial-cluster \(urls) &&
           systemctl start $m || exit
       done
       """

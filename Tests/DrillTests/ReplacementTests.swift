@@ -124,7 +124,7 @@ struct ReplacementTests {
       \(cluster.control(3)) snapshot save commit.db &&
       for m in m1 m2 m3; do systemctl stop $m; done &&
       for m in m1 m2; do
-        assay snap restore old.db --data-dir $m --in-place --name $m --initial-cluster \(peers) \\
+        assay restore old.db --data-dir $m --in-place --name $m --initial-cluster \(peers) \\
           --bump-revision 1000000000 --mark-compacted && systemctl start $m
       done
       """
@@ -305,7 +305,7 @@ struct ReplacementTests {
     let refused = try cluster.attempt(
       "etcdutl snapshot restore b.db --data-dir m1 2>&1 | assay explain"
     )
-    let command = try #require(refused.output.firstMatch(of: /assay snap restore(?:.*\\\n)*.*/))
+    let command = try #require(refused.output.firstMatch(of: /assay restore(?:.*\\\n)*.*/))
       .output
     let words = [
       ("BACKUP", "b.db"), ("DIR", "m1"), ("NAME", "m1"), ("CLUSTER", "m1=\(cluster.peerURL(1))"),

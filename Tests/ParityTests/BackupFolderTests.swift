@@ -181,7 +181,7 @@ struct BackupFolderTests {
     try save("abandoned", of: server)
     server.kill()
     try folder.run(
-      "assay snap restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
+      "assay restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
     )
     server = try folder.start("m")
     try put("key", 4, on: server, byteCount: 20)
@@ -205,7 +205,7 @@ struct BackupFolderTests {
     try put("current", 4, on: server)
     try save("3", of: server)
     let report = try folder.run("assay verify -v backups/?.db").output
-    let paths = report.matches(of: /`assay snap restore (\S+)/).map(\.1)
+    let paths = report.matches(of: /`assay restore (\S+)/).map(\.1)
     #expect(
       paths == ["backups/3.db", "backups/2.db"] && !report.contains("no conflict"),
       "\(report)"
@@ -218,7 +218,7 @@ struct BackupFolderTests {
     try save("origin", of: server)
     server.kill()
     try folder.run(
-      "assay snap restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
+      "assay restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
     )
     server = try folder.start("m")
     try put("new", 2, on: server)

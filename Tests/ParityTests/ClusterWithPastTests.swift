@@ -106,7 +106,7 @@ struct ClusterWithPastTests {
     cluster.kill()
     try folder.run("rm -r m? && mkdir m1 m2 m3 backups && mv early0.db later0.db backups")
     let report = try folder.run("assay verify -v m1 m2 m3 backups").output
-    let command = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)").1
+    let command = try #require(report.firstMatch(of: /`(assay restore .*?)`/), "\(report)").1
     let peers = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
     for name in cluster.members.map(\.name) {
       try cluster.run(

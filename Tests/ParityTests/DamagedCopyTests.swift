@@ -43,7 +43,7 @@ struct DamagedCopyTests {
     try folder.zeroLog(of: "m", from: "key10-", to: "key12-")
     let export = try folder.run("assay export m")
     #expect(export.status == 0 && export.output.split(separator: "\n").count == 12, "\(export)")
-    try #require(try folder.run("assay snap backup m b.db").status == 0)
+    try #require(try folder.run("assay backup m b.db").status == 0)
     try folder.restore("b.db", as: "new")
     #expect(try folder.start("new").keys() == Self.keys)
   }

@@ -149,7 +149,7 @@ struct DamagedForkTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     try folder.run(
-      "assay snap restore origin.db --data-dir m --bump-revision 1000000000 --mark-compacted"
+      "assay restore origin.db --data-dir m --bump-revision 1000000000 --mark-compacted"
     )
     server = try folder.start("m")
     try put(names("new", 8), on: server)

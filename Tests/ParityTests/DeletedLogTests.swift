@@ -111,14 +111,14 @@ struct DeletedLogTests {
     try folder.run(damage)
     let report = try follow("snap restore")
     #expect(report.hasPrefix("the files have 2 different histories"), "\(report)")
-    #expect(report.ranges(of: "`assay snap restore ").count == 1, "\(report)")
+    #expect(report.ranges(of: "`assay restore ").count == 1, "\(report)")
     #expect(try folder.start("NEW").keys() == ["mon", "tue", "wed"])
   }
 
   @Test(arguments: [false, true])
   func `a restore gets a warning if it has set the revision back`(isBumped: Bool) throws {
     let bump = isBumped ? "--bump-revision 1000 --mark-compacted" : ""
-    try folder.run("rm -r m && assay snap restore backups/tue.db --data-dir m \(bump)")
+    try folder.run("rm -r m && assay restore backups/tue.db --data-dir m \(bump)")
     let server = try folder.start("m")
     try server.control("put", "after", "the restore")
     try server.control("snapshot", "save", folder.path("commit.db"))

@@ -149,7 +149,7 @@ struct DigestsOfClusterTests {
     try #require(try cluster.keys(0) == ["first"])
     try cluster.commitAndKill(0, 1, 2)
     let idle = try run("assay verify -v m1 m2 m3 later210.db")
-    #expect(idle.status == 4 && idle.output.contains("snap restore later210.db"), "\(idle)")
+    #expect(idle.status == 4 && idle.output.contains("assay restore later210.db"), "\(idle)")
     try cluster.start(0, 1, 2, options: Self.options)
     try cluster.putAndBackUp("other")
     cluster.kill()

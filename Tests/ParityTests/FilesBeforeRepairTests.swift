@@ -209,7 +209,7 @@ struct FilesBeforeRepairTests {
     cluster.kill()
     let report = try folder.run("assay verify m1 m2 m3")
     #expect(
-      report.output.contains("Start m1") && !report.output.contains("snap restore"),
+      report.output.contains("Start m1") && !report.output.contains("assay restore"),
       "\(report)"
     )
   }

@@ -35,8 +35,8 @@ struct FlippedBackupTests {
   @Test func `the backup of another member does not change a sound one`() throws {
     try folder.run(
       """
-      assay snap restore 0.db --cluster a=http://localhost:1,b=http://localhost:2 --output two &&
-      \(Self.flip) two/b/member/snap/db && assay snap backup two/b b.db
+      assay restore 0.db --cluster a=http://localhost:1,b=http://localhost:2 --output two &&
+      \(Self.flip) two/b/member/snap/db && assay backup two/b b.db
       """
     )
     let run = try folder.run("assay repair two/a b.db --output new")
@@ -45,7 +45,7 @@ struct FlippedBackupTests {
 
   @Test func `verify leads from one flipped row to a repair, and not to an old backup`() throws {
     let report = try folder.run("assay verify -v m 1.db")
-    #expect(report.status == 4 && !report.output.contains("snap restore"), "\(report)")
+    #expect(report.status == 4 && !report.output.contains("assay restore"), "\(report)")
     #expect(report.output.contains("victim") && !report.output.contains("night"), "\(report)")
     let repair = try #require(report.output.firstMatch(of: /`(assay repair [^`]*)`/)).1
     #expect(try folder.run("\(repair) -w json").output.contains("outvotedKeys"))

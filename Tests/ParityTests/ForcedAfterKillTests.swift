@@ -90,7 +90,7 @@ struct ForcedAfterKillTests {
       cluster.kill()
       let url = cluster.members[0].peerURL
       try cluster.run(
-        "mv m1 old && assay snap restore old --data-dir m1 --name m1 --initial-cluster m1=\(url)"
+        "mv m1 old && assay restore old --data-dir m1 --name m1 --initial-cluster m1=\(url)"
           + " --initial-advertise-peer-urls \(url)"
       )
       try start(cluster)

@@ -40,7 +40,7 @@ struct HiddenServerTests {
       '\(release.program("etcd"))' --data-dir m --listen-peer-urls \(peer) \\
         --listen-client-urls \(client) --advertise-client-urls \(client) 9<&- >log 2>&1 &
       for try in $(seq 300); do ls -l /proc/$!/fd | grep -q snap/db && break; sleep 0.1; done
-      assay snap restore empty.db --data-dir m --in-place; status=$?
+      assay restore empty.db --data-dir m --in-place; status=$?
       kill -9 $!; wait; exit $status
       """
     )

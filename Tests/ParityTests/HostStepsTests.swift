@@ -60,7 +60,7 @@ struct HostStepsTests {
     try server.control("snapshot", "save", scratch.path("0.db"))
     server.kill()
     let urls = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
-    try cluster.run("assay snap restore 0.db --cluster \(urls) --output all && mv all/* .")
+    try cluster.run("assay restore 0.db --cluster \(urls) --output all && mv all/* .")
     try cluster.start(0, 1, 2)
     try cluster.putAndBackUp("common")
     cluster.kill()

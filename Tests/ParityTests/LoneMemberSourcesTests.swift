@@ -31,7 +31,7 @@ struct LoneMemberSourcesTests {
     try write("wiped", count: 6)
     try folder.run(damage)
     let report = try folder.run("assay verify -v d more.db")
-    let restore = report.output.firstMatch(of: /`(assay snap restore more.db [^`]*)`/)
+    let restore = report.output.firstMatch(of: /`(assay restore more.db [^`]*)`/)
     #expect(report.status == 4, "\(report)")
     #expect(try folder.run(String(try #require(restore, "\(report)").1)).status == 0)
     #expect(try folder.start("NEW").values() == served)

@@ -24,7 +24,7 @@ struct LostDirectoryTests {
   private func keysAfterRestore(_ paths: String) throws -> [String] {
     let report = try folder.run("assay verify -v \(paths) 2>&1")
     #expect(report.status == 8, "\(report)")
-    let offer = report.output.firstMatch(of: /`(assay snap restore .*?)`/)
+    let offer = report.output.firstMatch(of: /`(assay restore .*?)`/)
     let restore = try folder.run(String(try #require(offer, "\(report)").1))
     try #require(restore.status == 0, "\(restore)")
     return try folder.start("NEW").keys()
@@ -40,7 +40,7 @@ struct LostDirectoryTests {
   @Test func `a mistyped backup is not taken for a lost directory`() throws {
     let report = try folder.run("assay verify -v backups/sun.db backups/mon.db backups/tue.db 2>&1")
     #expect(report.status == 8 && report.output.contains("no conflict"), "\(report)")
-    #expect(!report.output.contains("snap restore"), "\(report)")
+    #expect(!report.output.contains("assay restore"), "\(report)")
   }
 
   @Test func `a truncated backup does not hide the restore of an undamaged one`() throws {

@@ -22,7 +22,7 @@ struct LostLeaseTests {
     server.kill()
     try folder.run(
       """
-      assay snap restore 0.db --data-dir m &&
+      assay restore 0.db --data-dir m &&
       printf '\(leases.map { "delete lease 0x\($0)\\n" }.joined())commit\\n' |
       assay bolt exec m/member/snap/db
       """
@@ -116,7 +116,7 @@ struct LostLeaseTests {
     try server.control("put", "leased", "value", "--lease", leases[7])
     try server.control("snapshot", "save", folder.path("0.db"))
     server.kill()
-    try folder.run("assay snap restore 0.db --data-dir m")
+    try folder.run("assay restore 0.db --data-dir m")
     server = try folder.start("m")
     try server.control("put", "plain", "value")
     try server.control("snapshot", "save", folder.path("commit.db"))

@@ -34,7 +34,7 @@ struct LostRowsTests {
 
   /// Restores `m` with `--bump-revision 1000`, and writes the key `three` at revision 1004.
   private func restoreAndWrite() throws {
-    try folder.run("assay snap restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
+    try folder.run("assay restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
     let server = try folder.start("m")
     try server.control("put", "three", "value")
     try server.control("snapshot", "save", folder.path("commit.db"))

@@ -6,7 +6,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// `assay snap backup` of a killed server's directory, beside `etcdctl snapshot save` after its
+/// `assay backup` of a killed server's directory, beside `etcdctl snapshot save` after its
 /// restart.
 @Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct OfflineBackupTests {

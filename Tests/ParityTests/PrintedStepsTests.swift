@@ -171,7 +171,7 @@ struct PrintedStepsTests {
       try (database + Data(repeating: 7, count: trailer)).write(to: URL(fileURLWithPath: backup))
       var operation = Operation(release: release, path: folder)
       let steps = try Verdict.steps(for: backup)
-      #expect(steps.contains { $0.command.contains("assay snap restore") }, "\(name)")
+      #expect(steps.contains { $0.command.contains("assay restore") }, "\(name)")
       try operation.carryOut(steps)
       let trial = StartTrial(release: server, path: folder + "/restored.etcd")
       guard case .serves(let served, 7, 1) = try trial.run() else {

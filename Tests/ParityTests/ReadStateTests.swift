@@ -23,7 +23,7 @@ struct ReadStateTests {
     let expected = try server.control("get", "", "--prefix", "--rev", "4", user: "root:x")
     try server.control("snapshot", "save", folder.path("commit.db"), user: "root:x")
     server.kill()
-    try #require(try folder.run("assay snap backup m early.db --revision 4").status == 0)
+    try #require(try folder.run("assay backup m early.db --revision 4").status == 0)
     // Later releases tell their status only after a login.
     let other = try OutageFolder()
     try other.run("cp '\(folder.path("early.db"))' .")

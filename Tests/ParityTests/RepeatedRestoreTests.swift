@@ -13,7 +13,7 @@ struct RepeatedRestoreTests {
     try server.control("snapshot", "save", folder.path("0.db"))
     server.kill()
     let restore =
-      "assay snap restore 0.db --data-dir m --in-place --bump-revision 1000 --mark-compacted"
+      "assay restore 0.db --data-dir m --in-place --bump-revision 1000 --mark-compacted"
     for _ in 1...2 { try #require(try folder.run(restore).status == 0) }
     server = try folder.start("m")
     try server.control("put", "late", "value")
@@ -34,9 +34,9 @@ struct RepeatedRestoreTests {
     try server.enableAuth()
     try server.control("snapshot", "save", folder.path("closed.db"), user: "root:x")
     server.kill()
-    let same = try folder.run("assay snap restore closed.db --data-dir m --in-place")
+    let same = try folder.run("assay restore closed.db --data-dir m --in-place")
     #expect(same.status == 0 && !same.errors.contains("auth"), "\(same)")
-    let run = try folder.run("assay snap restore open.db --data-dir m --in-place")
+    let run = try folder.run("assay restore open.db --data-dir m --in-place")
     #expect(run.errors.contains("auth is on in m and off in open.db"), "\(run)")
     #expect(run.errors.contains("lacks 1 user of m, such as root"), "\(run)")
     #expect(try folder.start("m").keys() == ["key"])
@@ -52,7 +52,7 @@ struct RepeatedRestoreTests {
     try server.control("snapshot", "save", folder.path("0.db"))
     server.kill()
     try folder.run(
-      "assay snap restore 0.db --data-dir m --bump-revision 3000000000 --mark-compacted"
+      "assay restore 0.db --data-dir m --bump-revision 3000000000 --mark-compacted"
     )
     server = try folder.start("m")
     try server.control("put", "late", "value")
@@ -73,7 +73,7 @@ struct RepeatedRestoreTests {
     for number in 0..<20 { try server.control("put", "key\(number)", large) }
     try server.control("snapshot", "save", folder.path("0.db"))
     server.kill()
-    try folder.run("assay snap restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
+    try folder.run("assay restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
     let file = URL(filePath: folder.path("m/member/snap/db"))
     let restored = Array(try Data(contentsOf: file))
     server = try folder.start("m")

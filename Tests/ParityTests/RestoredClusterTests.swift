@@ -26,7 +26,7 @@ struct RestoredClusterTests {
     cluster.kill()
     let peers = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
     try cluster.run(
-      "mkdir old && mv m? old && assay snap restore origin0.db --cluster \(peers) --output new"
+      "mkdir old && mv m? old && assay restore origin0.db --cluster \(peers) --output new"
     )
     try cluster.run("mv new/m? . && rmdir new")
     try cluster.start(0, 1, 2)

@@ -6,7 +6,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// `assay snap restore` beside `snapshot restore` of etcd's own tools, and real servers on what it
+/// `assay restore` beside `snapshot restore` of etcd's own tools, and real servers on what it
 /// writes.
 @Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RestoredMemberTests {

@@ -95,7 +95,7 @@ struct RolledBackClusterTests {
     let report = try folder.run("assay verify -v m3 m1 m2 new.db copy.db").output
     try #require(report.contains("Decide which") && !report.contains("\nPlan "), "\(report)")
     #expect(report.contains(/history  new.db and copy.db: [^\/]* new0\n/), "\(report)")
-    let restore = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)")
+    let restore = try #require(report.firstMatch(of: /`(assay restore .*?)`/), "\(report)")
     try #require(try folder.run(String(restore.1)).status == 0)
     #expect(try folder.start("NEW").keys() == Self.currentKeys)
   }

@@ -102,7 +102,7 @@ struct SeparateLogTests {
     try server.control("snapshot", "save", folder.path("backup.db"))
     try server.control("put", "unwanted", "value")
     server.kill()
-    let restore = "assay snap restore backup.db --data-dir m --in-place"
+    let restore = "assay restore backup.db --data-dir m --in-place"
     let first = try folder.run(restore)
     try #require(
       first.status == 16 && first.errors.contains("If etcd runs with --wal-dir"),

@@ -203,7 +203,7 @@ struct StrayFilesTests {
 
   @Test func `a transaction that compares with a bumped revision is kept or named`() throws {
     try folder.run(
-      "assay snap restore late.db --data-dir restored --bump-revision 1000000000 --mark-compacted"
+      "assay restore late.db --data-dir restored --bump-revision 1000000000 --mark-compacted"
     )
     var server = try folder.start("restored")
     try server.control("del", "unused", "--prefix")

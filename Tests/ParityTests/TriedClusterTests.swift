@@ -95,8 +95,8 @@ struct TriedClusterTests {
     #expect(plan.summary.contains("m3/member.old has more data"), "\(plan)")
     try cluster.run("rm -r m?/member.old")
     let next = try Comparison.of("m3 m1 m2 full0.db", in: cluster.folder).recovery
-    let first = next.steps.first { $0.command.contains(/assay (repair|snap restore)/) }
-    #expect(first?.command.hasPrefix("assay snap restore full0.db") == true, "\(next)")
+    let first = next.steps.first { $0.command.contains(/assay (repair|restore)/) }
+    #expect(first?.command.hasPrefix("assay restore full0.db") == true, "\(next)")
     #expect(next.summary.hasPrefix("Start no member"), "\(next)")
   }
 

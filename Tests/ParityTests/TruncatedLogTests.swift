@@ -118,7 +118,7 @@ struct TruncatedLogTests {
     try folder.run("cp -a m cut && cp -a m plain && truncate -s 700 cut/\(Self.segment)")
     let revisions = try [("m", ""), ("cut", ""), ("plain", "--no-bump")].map { name, option in
       let line =
-        "assay snap restore backup.db --data-dir \(name) --in-place --accept-loss \(option)"
+        "assay restore backup.db --data-dir \(name) --in-place --accept-loss \(option)"
       try #require(try folder.run(line).status == 0)
       return try folder.start(name).facts().revision
     }

@@ -36,7 +36,7 @@ struct UnnamedHolderTests {
     try cluster.run("cp new.db m1/member/snap/db")
     report = try verify()
     #expect(report.status == 4 && report.output.contains("directory of m3 too"), "\(report)")
-    #expect(!report.output.contains(/acknowledged\s+writes|assay snap restore/), "\(report)")
+    #expect(!report.output.contains(/acknowledged\s+writes|assay restore/), "\(report)")
 
     try cluster.start(1, 2, options: Self.options)
     try cluster.waitForLeader(1)

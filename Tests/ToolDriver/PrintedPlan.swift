@@ -60,7 +60,7 @@ public struct PrintedPlan: Decodable, Sendable {
   public func fate(of directory: String) -> String {
     guard situation != "choose" else { return "undecided" }
     let commands = (options.first?.steps ?? []).filter { $0.directory == directory }.map(\.command)
-    if commands.contains(where: { $0.contains(/member (set-aside|replace)|snap restore/) }) {
+    if commands.contains(where: { $0.contains(/member (set-aside|replace)|assay restore/) }) {
       return "replaced"
     }
     return commands.contains { $0.contains("assay repair") } ? "repaired" : "kept"

@@ -27,7 +27,7 @@ struct `what repair says and writes` {
     let repair = try desk.run("assay repair d backup.db --output new")
     #expect(repair.status == 1)
     #expect(repair.output.contains("copies the database of backup.db"))
-    let backups = "assay snap backup whole whole.db && assay snap backup new new.db"
+    let backups = "assay backup whole whole.db && assay backup new new.db"
     #expect(try desk.run(backups + " && assay diff whole.db new.db").status == 0)
   }
 

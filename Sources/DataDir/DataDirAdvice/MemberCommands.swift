@@ -138,7 +138,7 @@ extension ShellCommand {
     let seen = min(max(revision, 0), MemberCommands.plausibleRevisionBound - 1)
     let count = seen / MemberCommands.revisionBump + 1
     return [
-      "assay", "snap", "restore", database, "--data-dir", directory, "--bump-revision",
+      "assay", "restore", database, "--data-dir", directory, "--bump-revision",
       "\(count * MemberCommands.revisionBump)", "--mark-compacted",
     ]
   }

@@ -171,9 +171,9 @@ extension Output {
       line("if the members can start, do it there: `assay db defrag` makes room for a start, then")
       line("  etcdctl compaction REVISION; etcdctl defrag; etcdctl alarm disarm")
       line("else change a backup, and restore all members from it:")
-      line("  assay snap backup DIR FILE")
+      line("  assay backup DIR FILE")
       line("  assay db compact FILE --revision N --output SMALL")
-      line("  assay snap restore SMALL --cluster NAME=URL,... --output DIR")
+      line("  assay restore SMALL --cluster NAME=URL,... --output DIR")
     case .noLog:
       line("nothing was written: the WAL is missing or damaged; `assay verify` says what to do")
       line("if etcd runs with --wal-dir, give that option here, too")

@@ -3,7 +3,7 @@ internal import DataDirReading
 internal import SystemIO
 
 extension Command {
-  /// `assay mvcc space`: shows which keys use the space of a database.
+  /// `assay space`: shows which keys use the space of a database.
   static let mvccSpace = Command(
     "space",
     "shows which key prefixes use the space of a database",

@@ -11,7 +11,7 @@ internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
 
-/// The member whose files `snap restore --in-place` replaces, and its place in its cluster.
+/// The member whose files `restore --in-place` replaces, and its place in its cluster.
 ///
 /// A restore without the right peers founds a cluster of one on each host, and all look healthy.
 struct OverwrittenMember {

@@ -7,7 +7,7 @@ internal import Findings
 internal import Histories
 internal import SchemaFormat
 
-/// Compares a member with the database that `snap restore --in-place` puts in its place.
+/// Compares a member with the database that `restore --in-place` puts in its place.
 extension Output {
   /// Warns if the member is ahead of the bumped revision; true if that loss is not accepted.
   ///

@@ -9,7 +9,7 @@ internal import SystemIO
 internal import Unpacking
 
 extension Command {
-  /// `assay snap backup`: makes a backup from the data directory of a stopped member.
+  /// `assay backup`: makes a backup from the data directory of a stopped member.
   static let snapBackup = Command(
     "backup",
     "makes a backup from the data directory of a stopped member",
@@ -54,7 +54,7 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
   }
   if result.failures.isEmpty { _ = output.show(result, arguments, isBrief: true) }
   for text in result.failures + ["no digest was written"] {
-    output.remark("assay snap backup: \(text)")
+    output.remark("assay backup: \(text)")
   }
   return result.failures.isEmpty ? .errorsFound : .unreadable
 }

@@ -14,7 +14,7 @@ internal import SystemIO
 internal import Unpacking
 
 extension Command {
-  /// `assay snap restore`: makes the data directories of a new cluster from a database.
+  /// `assay restore`: makes the data directories of a new cluster from a database.
   static let snapRestore = Command(
     "restore",
     "makes the data directories of a new cluster from a backup",

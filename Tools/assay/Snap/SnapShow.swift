@@ -31,7 +31,7 @@ private let nodes = Option.flag("nodes", "list every node of the v2 store")
 
 private func show(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let fileSystem = userFiles
-  let file = try snapshotFile(at: arguments.located(path), fileSystem, output)
+  let (file, passesDamage) = try snapshotFile(at: arguments.located(path), fileSystem, output)
   let open = try fileSystem.open(file)
   guard try file.hasSuffix(".snap") || DatabaseFile(open, name: file).activeMeta == nil else {
     let command = ["assay", "snap", "status", arguments.one(path)].map(shellWord)
@@ -73,14 +73,14 @@ private func show(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   case .json:
     output.json { writer in shown.write(to: &writer) }
   }
-  return shown.fault == nil ? .clean : .errorsFound
+  return shown.fault == nil && !passesDamage ? .clean : .errorsFound
 }
 
 /// Returns the path itself, or the newest valid file of a directory.
 private func snapshotFile(at path: String, _ fileSystem: any FileSystem, _ output: Output) throws
-  -> String
+  -> (file: String, passesDamage: Bool)
 {
-  guard try fileSystem.status(path).kind == .directory else { return path }
+  guard try fileSystem.status(path).kind == .directory else { return (path, false) }
   let scanner = SnapScanner(fileSystem)
   let directory = try scanner.directory(at: path)
   let report = try scanner.scan(directory, as: directory)
@@ -89,5 +89,5 @@ private func snapshotFile(at path: String, _ fileSystem: any FileSystem, _ outpu
   for damaged in report.candidates.prefix(while: { $0.name != newest.name }) {
     output.remark("\(report.path(damaged.name)) is newer, but damaged; `assay snap check` says how")
   }
-  return report.path(newest.name)
+  return (report.path(newest.name), newest.name != report.candidates.first?.name)
 }

@@ -40,7 +40,7 @@ struct Preparation {
         + "copy is gone when it ends.",
       [
         RecoveryStep(
-          ["assay", "snap", "backup", file, copy, "--accept-loss"],
+          ["assay", "backup", file, copy, "--accept-loss"],
           .saveDeleted,
           loses: [
             DataLoss(.mayBeLost, .told("the writes after its last commit, which only the WAL had"))

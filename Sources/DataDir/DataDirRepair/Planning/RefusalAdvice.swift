@@ -47,7 +47,7 @@ package struct RefusalAdvice {
       }
       return
         (hasBackup
-        ? "restore a backup with `assay snap restore`" : "name a backup of this history, too")
+        ? "restore a backup with `assay restore`" : "name a backup of this history, too")
         + "; or keep the most data, without --consistent: "
         + command(with: named) { $0.isConsistent = false }
     case .unprovenSource(let other): return advice(onUnproven: other, orElse: further)
@@ -82,7 +82,7 @@ package struct RefusalAdvice {
       return "start it as for the first time, on an empty directory; \(aside) has the steps"
     case .notAlone:
       return "give --alone, too, and add the others anew; or write all members with "
-        + "`assay snap restore`, which takes the same options"
+        + "`assay restore`, which takes the same options"
     case .membersUnknown, .ownerUnknown: return adviceWithoutMemberID
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"

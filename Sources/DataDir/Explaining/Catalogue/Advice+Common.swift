@@ -53,7 +53,7 @@ extension Advice {
       + "NAME=URL of all members.",
     [
       "assay verify BACKUP",
-      "assay snap restore BACKUP --data-dir NEW --name NAME --initial-cluster CLUSTER" + bump,
+      "assay restore BACKUP --data-dir NEW --name NAME --initial-cluster CLUSTER" + bump,
       "etcd --name NAME --data-dir NEW",
     ],
     loses: "everything written after the backup"

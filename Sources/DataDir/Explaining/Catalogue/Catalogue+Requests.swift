@@ -129,7 +129,7 @@ extension Catalogue {
       ],
       "A request is larger than etcd takes, 1.5 MB unless `--max-request-bytes` says otherwise, or "
         + "an answer is larger than the client takes. Nothing was written.",
-      check: "assay mvcc space DIR",
+      check: "assay space DIR",
       advice: [
         Advice(
           "Split the object; in Kubernetes it is mostly a ConfigMap, a Secret or an object with a "

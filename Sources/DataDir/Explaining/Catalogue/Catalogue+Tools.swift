@@ -18,7 +18,7 @@ extension Catalogue {
           "If `assay verify` finds the database whole, restore it without the check.",
           [
             "assay verify BACKUP",
-            "assay snap restore BACKUP --skip-hash-check --data-dir NEW" + Advice.bump,
+            "assay restore BACKUP --skip-hash-check --data-dir NEW" + Advice.bump,
           ]
         )
       ],
@@ -68,7 +68,7 @@ extension Catalogue {
           "Stop etcd, and restore in place; the old files stay beside the new ones. CLUSTER is "
             + "NAME=URL of all members. Add --wal-dir if etcd runs with it.",
           [
-            "assay snap restore BACKUP --data-dir DIR --in-place --name NAME"
+            "assay restore BACKUP --data-dir DIR --in-place --name NAME"
               + " --initial-cluster CLUSTER" + Advice.bump
           ],
           loses: "everything written after the backup"
