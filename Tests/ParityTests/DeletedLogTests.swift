@@ -50,7 +50,7 @@ struct DeletedLogTests {
 
   @Test func `a member that has lost all its files is not clean beside its backups`() throws {
     try restart(after: "rm -r m/member")
-    try follow("snap restore")
+    try follow("restore")
     #expect(try folder.start("NEW").keys() == ["mon", "tue", "wed"])
   }
 
@@ -109,7 +109,7 @@ struct DeletedLogTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     try folder.run(damage)
-    let report = try follow("snap restore")
+    let report = try follow("restore")
     #expect(report.hasPrefix("the files have 2 different histories"), "\(report)")
     #expect(report.ranges(of: "`assay restore ").count == 1, "\(report)")
     #expect(try folder.start("NEW").keys() == ["mon", "tue", "wed"])

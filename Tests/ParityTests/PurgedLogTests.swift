@@ -92,7 +92,7 @@ struct PurgedLogTests {
   }
 
   @Test func `a salvage keeps a create that was repeated after an alarm`() throws {
-    try purge(quota: 80_000_000) { server in
+    try purge(quota: 100_000_000) { server in
       let etcdctl = server.controlCommand(user: nil)
       try folder.run("while \(etcdctl) put large <large; do :; done; \(etcdctl) del large")
       let fields = try server.control("get", "tail", "-w", "fields")

@@ -97,7 +97,8 @@ struct RecoverTests {
   }
 
   @Test func `a run that stops before its first mark leaves no notes behind the next one`() throws {
-    try cluster.succeed("stop m3 && rm -r m3/member && mkdir bad && ln -s /bin/false bad/touch")
+    try cluster.succeed("stop m3 && rm m3/member/wal/*.wal && shred -n 0 -z m3/member/snap/db")
+    try cluster.succeed("mkdir bad && ln -s /bin/false bad/touch")
     let line = try command(for: "m3") + " --yes"
     try #require(try cluster.run("PATH=$PWD/bad:$PATH \(line)").status == 4)
     try cluster.succeed("ls state/assay/*/notes.json")

@@ -178,7 +178,7 @@ struct WipedMembersTests {
     }
     let report = try assay("verify -v m1 m2 m3 shared0.db")
     #expect(report.status == 4, "\(report)")
-    let restore = try #require(report.output.firstMatch(of: /`(assay snap .*?)`/), "\(report)")
+    let restore = try #require(report.output.firstMatch(of: /`(assay restore .*?)`/), "\(report)")
     try cluster.run(String(restore.1))
     #expect(try folder.start("NEW").keys() == ["shared"])
   }
@@ -208,7 +208,7 @@ struct WipedMembersTests {
       cluster.kill()
     }
     let advice = try assay("verify -v m1 m2 m3").output
-    let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
+    let restore = try #require(advice.firstMatch(of: /`(assay restore .*?)`/), "\(advice)")
     try cluster.run("\(restore.1) --accept-loss")
     #expect(try folder.start("NEW").keys() == ["shared"])
   }
@@ -271,7 +271,7 @@ struct WipedMembersTests {
     let report = try assay("verify -v m1 m2 m3")
     #expect(report.status == 4 && report.output.contains("a new, empty cluster"), "\(report)")
     let advice = try assay("verify -v m1 m2 m3 shared0.db").output
-    let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
+    let restore = try #require(advice.firstMatch(of: /`(assay restore .*?)`/), "\(advice)")
     try cluster.run(String(restore.1))
     #expect(try folder.start("NEW").keys() == ["shared"])
   }
