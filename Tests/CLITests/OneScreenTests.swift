@@ -22,7 +22,7 @@ struct OneScreenTests {
     #expect(commandCount > 30)
   }
 
-  /// The record of its snapshot is the last one, from byte 248 on.
+  /// The fixture's WAL ends with a snapshot record, which starts at byte 248.
   @Test(arguments: [248, 260, 287])
   func `the WAL of a restore that is cut in its last record has one plan`(byteCount: Int) throws {
     let restored = Repository.path("Fixtures/etcd-3.5-restored")

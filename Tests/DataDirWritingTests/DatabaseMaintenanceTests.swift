@@ -28,7 +28,7 @@ struct DatabaseMaintenanceTests {
     return InMemoryFileSystem(files)
   }
 
-  /// Returns the errors of `new`, also those that only a replay of its WAL finds.
+  /// Verifies the directory `new`, including a WAL replay, and returns the errors.
   private func replayFindings(on disk: any FileSystem) throws -> [Finding] {
     try ReplayAudit(disk).verify("new").report.findings.filter { $0.severity == .error }
   }

@@ -195,7 +195,7 @@ struct RepairTrial {
     where cluster.isForced && !goal.goesOnAlone && oracle.loggedCount < ledger.count
       && plan.report.facts.members.count(where: { !$0.isLearner }) > 1:
       return nil
-    // The warning says to give `--keep` if the database was copied.
+    // The operator has copied the database, so follow the warning's advice to use `--keep`.
     case .sound
     where files.copiedBackup != nil && plan.report.findings.contains(where: \.advisesKeep):
       refused = plan
@@ -210,7 +210,7 @@ struct RepairTrial {
       try carryOut(plan, on: disk)
       isRepaired = true
     }
-    // Beside this warning, `repair` says that nothing is proven. A healthy member must not get it.
+    // With this warning, `repair` prints "not proven". Undamaged files still count as whole.
     let isDoubted =
       files.files != cluster.files
       && plan.report.findings.contains { $0.problem == .outcomesUnknown }

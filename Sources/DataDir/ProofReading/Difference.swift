@@ -37,9 +37,9 @@ package struct Difference {
   package private(set) var touchedKeys: Set<UInt64> = []
   /// The keys that the member's database has otherwise, if that may be a foreign one.
   private(set) var replacedKeys: HashedLoss?
-  /// Whether an entry that the result does not show is later than it.
+  /// Whether every entry that is missing from the result is known to be newer than the result.
   ///
-  /// That is not known of a state that is put together from rows, or may be of another history.
+  /// False if the result is assembled from single rows, or may be from another history.
   let knowsOrder: Bool
 
   /// Compares the result of a claim with the sources of its proof.
@@ -118,7 +118,7 @@ struct ServedState {
   let lastIndex: UInt64
   /// The revision up to which its first state is compacted.
   let compaction: Int64
-  /// The paths of the base databases that are not proven to belong to the member's WAL.
+  /// Paths of the databases that the result starts from, if they may be from another history.
   let doubtedBases: [String]
   /// Whether it is what its entries make of a state that the cluster had.
   let isExact: Bool
@@ -151,7 +151,7 @@ struct ServedState {
 
   func isObjected(to source: SourceFacts) -> Bool { objections.contains { $0.path == source.path } }
 
-  /// Whether nothing ties the database of a source to the entries.
+  /// Whether a source's database may be from another history than the replayed entries.
   func mayBeForeign(_ source: SourceFacts) -> Bool {
     doubtedBases.contains(source.database?.path ?? "")
       || !doubtedBases.isEmpty && source.hasNoRowOfItsLog

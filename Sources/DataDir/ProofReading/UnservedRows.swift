@@ -45,8 +45,8 @@ struct UnservedRows {
     let newest =
       trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
     let isRival = result.isRival(source)
-    // Clients may have read any row of a member's foreign database. One whose index is too low has
-    // the rows of its WAL.
+    // Clients may have read any row of a member's foreign database. A consistent index that is
+    // too low does not make a database foreign: its rows match its WAL.
     let mayBeForeign = ![nil, .indexBehindRows].contains(database.contradiction)
     let isServed = source.isOwn && (mayBeForeign || result.setsDatabaseAside)
     let shared =

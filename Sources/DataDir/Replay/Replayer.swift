@@ -28,7 +28,7 @@ package struct Replayer {
     self.progress = progress
   }
 
-  /// Replays the log of a verified directory up to the last entry that the database has applied.
+  /// Replays the WAL of a verified directory up to the database's consistent index.
   ///
   /// The directory does not say which patch releases wrote the database, or with which flags. Where
   /// that decides the outcome of an entry, the replay follows the database: see `OutcomeSearch`.

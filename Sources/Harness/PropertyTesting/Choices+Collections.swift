@@ -81,7 +81,7 @@ extension Choices {
     try steps(0...count, planned: tape.isReplay ? 0 : count, step)
   }
 
-  /// Runs a number of steps from a range in a random case; a failing case may lose all but one.
+  /// Runs a random number of steps from a range; shrinking may go below that range, down to one.
   package func steps(usually count: ClosedRange<Int>, _ step: (Int) throws -> Void) rethrows {
     try steps(1...count.upperBound, planned: tape.plannedCount(count), step)
   }

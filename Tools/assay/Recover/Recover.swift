@@ -60,7 +60,7 @@ private func recoverPaths(_ arguments: ParsedArguments, _ output: Output) throws
   if let earlier = try NotesFolder.find(by: marks(in: given)) {
     return try goOn(with: earlier, arguments, output)
   }
-  // After a kill that left no mark, the same command must not restore a second time.
+  // If the last run was killed after it removed its marker files, do not restore a second time.
   let unmarked = try NotesFolder.find(on: paths)
   if let unmarked, unmarked.notes.hasEnded { return try goOn(with: unmarked, arguments, output) }
   let result = try verification(arguments, output)
@@ -98,7 +98,7 @@ private func recoverPaths(_ arguments: ParsedArguments, _ output: Output) throws
     output.line("nothing was changed; to accept the loss, add --accept-loss")
     return .errorsFound
   }
-  // A run that was killed before its first mark has changed nothing, so its notes are replaced.
+  // A run that was killed before it created a marker file changed nothing. Overwrite its notes.
   let folder = try unmarked?.folder ?? NotesFolder()
   let commands = try StepCommands(userFiles.remote.shell)
   var notes = commands.notes(of: option, markedAs: folder.markName, removing: result.recoveryMarks)

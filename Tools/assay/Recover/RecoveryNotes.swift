@@ -112,7 +112,9 @@ struct NotesFolder {
     return nil
   }
 
-  /// Returns the notes of a run on some paths, which has no marks at its beginning and its end.
+  /// Finds the notes of an earlier run by its command-line paths.
+  ///
+  /// A run that was killed at its very start or end has no marker files that lead to its notes.
   static func find(on paths: [String]) throws -> (folder: NotesFolder, notes: RecoveryNotes)? {
     let (disk, state) = (DiskFileSystem(), try NotesFolder().path.parentDirectory)
     for entry in try disk.exists(state) ? disk.list(state) : [] {

@@ -175,7 +175,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     return file
   }
 
-  /// etcd starts on a database whose last free pages are cut off, but our engine does not change one.
+  /// Extends a truncated database with zeros up to its high-water mark.
+  ///
+  /// etcd accepts a file that lacks its last free pages, but `BoltStore` refuses to open it.
   private func fillUnusedEnd(of file: any WritableFile, at path: String) throws(FileError) {
     let database = try DatabaseFile(try fileSystem.open(path), name: "db")
     guard let meta = database.activeMeta.flatMap({ database.metas[$0] }),

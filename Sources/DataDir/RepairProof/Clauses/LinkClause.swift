@@ -77,7 +77,7 @@ struct LinkClause {
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
     if case .restored(_, let isVouchedFor) = pool.claim.base {
-      // A bump gives the entries the same revisions after any backup.
+      // After `--bump-revision`, the revisions no longer show which backup was restored.
       return pool.own.log?.restoreIndex == start.index
         && (isVouchedFor || start.revision == database.revision && isConfirmedByMember)
     }
@@ -101,7 +101,7 @@ struct LinkClause {
       && (overlaps(database) || isConfirmedByMember || isConfirmedBesideRun)
   }
 
-  /// A database belongs with the WAL beside it, and so with every log that shares an entry.
+  /// Whether a WAL supplies entries to the run, or shares an entry with it.
   private func isOfRun(_ log: LogFacts?) -> Bool {
     pool.run.pieces.contains { $0.log.path == log?.path } || pool.sharesEntry(log)
   }

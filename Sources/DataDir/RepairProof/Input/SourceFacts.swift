@@ -40,7 +40,7 @@ package struct SourceFacts: Sendable {
   /// Describes a path at which nothing can be read.
   package init(path: String) { self.path = path }
 
-  /// Whether its database has rows and has applied puts of its WAL, but has no row of that WAL.
+  /// Whether the WAL has puts up to the consistent index, but wrote none of the existing rows.
   package var hasNoRowOfItsLog: Bool {
     guard let log, let database, let index = database.index else { return false }
     let puts = ContentTable(log.writes[...], onlyPuts: true)

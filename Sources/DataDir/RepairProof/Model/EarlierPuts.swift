@@ -13,9 +13,9 @@ struct EarlierPuts {
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
   var mayRefuse: Bool
-  /// If the WAL was truncated, the last revision that no entry after its end can have made.
+  /// The last revision that is certainly older than the truncation of the WAL; nil without one.
   ///
-  /// Those entries may have repeated a value, so a later row does not show where a put belongs.
+  /// A lost entry may have written the same value again, so a later row cannot be matched to a put.
   var lastLoggedRevision: Int64?
   /// Whether the WAL has every write since the cluster was founded.
   private let isFromStart: Bool
@@ -64,7 +64,7 @@ struct EarlierPuts {
         position = before[late - later.startIndex].map(Int.init)
         if let position { last.insert(position) }
       }
-      // If no later put can have made the row, the compaction has removed none of theirs.
+      // This put has a row that was not compacted, so all later puts must have rows, too.
       let isLast = passed.insert(put.content).inserted
       if let position, isLast, rows[position].sum.main <= lastLoggedRevision ?? .max {
         compactedCount = 0

@@ -70,7 +70,7 @@ struct DatabaseProof {
       index = entry
       buckets = try compareBuckets(machine)
     } else if let later = laterRevision, machine.revision >= later {
-      // The entry of the database's compaction may follow that of its last row.
+      // The compaction request may come after the last write, so wait until it is applied.
       let hasCompacted = max(machine.compactRevision, 0) >= stored.scheduledCompactRevision
       guard hasCompacted || machine.revision > later else { return }
       laterRevision = nil

@@ -49,7 +49,9 @@ package struct ReplayReport: Sendable {
   package var refusedWrites: [UInt64] = []
   /// Entries that count as applied and have left no trace, if the log begins later.
   var lostWrites: [LostWrite] = []
-  /// Number of keys whose put has no row, if auth or an alarm is on and no entry has a row; otherwise 0.
+  /// Number of keys that the WAL puts, if auth or an alarm may have rejected every put.
+  ///
+  /// It is 0 if any row comes from the WAL, and for fewer than 8 keys without an alarm.
   var deniedKeyCount = 0
   /// The first entry that the database has applied, and that `--force-new-cluster` has dropped.
   var droppedIndex: UInt64?

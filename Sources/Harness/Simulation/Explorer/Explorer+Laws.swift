@@ -3,8 +3,8 @@ internal import RaftCore
 
 /// The laws that concern the whole cluster.
 ///
-/// The types in `SafetyProperties.swift` remember one run. Many runs lead to a state here, so what they
-/// must remember is packed into that state.
+/// These checks do not use `SafetyProperties.swift`, whose types record the history of one run. Here many
+/// runs reach the same state, so the history is part of that state.
 extension Explorer {
   /// Checks a state after an action at one member, and records new leaders and commits.
   func check(
