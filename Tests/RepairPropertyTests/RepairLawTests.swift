@@ -1,8 +1,10 @@
+import Foundation
 import PropertyTesting
 import RepairLaws
 import SchemaFormat
 import TestRunning
 import Testing
+import ToolDriver
 
 @Suite(.deadline)
 struct `repair under damage` {
@@ -152,6 +154,25 @@ struct `repair under damage` {
     let writes = found.notes.count { $0.contains(/entry \d+:/) }
     let damages = found.notes.count { $0.contains(": m1") }
     #expect((1...4).contains(writes) && damages <= 1 && found.foundChoiceCount > 100, "\(found)")
+  }
+
+  @Test(.enabled(if: triesAllCases, "it takes minutes in a debug build; set ASSAY_ALL_CASES"))
+  func `ASSAY_KEEP gets the files of the shrunk case`() async {
+    await #expect(processExitsWith: .success) {
+      let scratch = try Scratch()
+      _ = unsafe setenv("ASSAY_KEEP", scratch.path("kept"), 1)
+      let law = RepairLaws.alone(server: LedgerServer([.key]) { _ in [:] })
+      let found = try #require(
+        (1...20).lazy.compactMap { law.search(seed: 1, case: $0, shrinkRuns: 200) }.first
+      )
+      let keys = { (text: String) in Set(text.matches(of: /\/k\/\d+/).map { String($0.0) }) }
+      let paths = try FileManager.default.subpathsOfDirectory(atPath: scratch.path("kept"))
+      let bytes = paths.compactMap {
+        FileManager.default.contents(atPath: scratch.path("kept/" + $0))
+      }
+      let stored = keys(String(decoding: bytes.joined(), as: UTF8.self))
+      #expect(!stored.isEmpty && stored.isSubset(of: keys(found.notes.joined(separator: " "))))
+    }
   }
 
   @Test(arguments: try RareCase.sample())

@@ -101,7 +101,9 @@ extension Referee {
     _ application: SimulatedApplication,
     of id: UInt64
   ) throws(BrokenRaftLaw) {
-    try stateMachineSafety.observe(application.digest, at: application.index, by: id)
+    let (digest, index) = (application.digest, application.index)
+    let agreed = appliedDigests.updateValue(digest, forKey: index) ?? digest
+    try StateMachineSafety.observe(digest, at: index, by: id, agreed: agreed)
   }
 
   /// Checks the membership that a change led to.

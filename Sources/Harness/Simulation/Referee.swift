@@ -11,9 +11,11 @@ struct Referee {
   /// Term and last index that each member has confirmed, by position.
   var promises: [EntryID]
   private var electionSafety = ElectionSafety()
-  private var leaderAppendOnly = LeaderAppendOnly()
+  /// For each term, the last entry that its leader has had so far.
+  private var leaderEnds: [UInt64: EntryID] = [:]
   var logMatching = LogMatching<UInt64>()
-  var stateMachineSafety = StateMachineSafety()
+  /// For each index, the digest of all entries up to it, as the first member has applied them.
+  var appliedDigests: [UInt64: UInt64] = [0: 0, 1: 0]
   /// Votes of each member, by position, in the order they were seen.
   var ballots: [[Ballot]]
   /// The index after the highest that any log has had.
@@ -90,9 +92,10 @@ struct Referee {
     _ position: Int,
     _ members: [SimulatedMember]
   ) throws(BrokenRaftLaw) {
-    if node.raft.state == .leader {
-      let (term, last) = (node.raft.term, node.raft.lastID)
-      try leaderAppendOnly.observe(leader: node.id, in: term, last: (last.term, last.index)) {
+    if node.raft.state == .leader, case let term = node.raft.term,
+      let old = leaderEnds.updateValue(node.raft.lastID, forKey: term)
+    {
+      try LeaderAppendOnly.observe(leader: node.id, in: term, after: (old.term, old.index)) {
         $1 < node.raft.firstIndex || node.raft.term(at: $1) == $0
       }
     }

@@ -124,11 +124,11 @@ extension NodeReferee {
         "node \(id) drops the committed \(entry.text)\(cause)"
       )
       guard record.disk.term == term else { continue }
-      try checkLaw(
-        .leaderAppendOnly,
-        !before.isLeader,
-        "leader \(id) drops its \(entry.text)\(cause)"
-      )
+      if before.isLeader {
+        try LeaderAppendOnly.observe(leader: id, in: term, after: before.disk.last) { _, index in
+          before.disk.entry(at: index).map(record.disk.has) ?? true
+        }
+      }
       try checkLaw(
         forSnapshot ? .snapshotsKeepLog : .promisesAreDurable,
         entry.term < term,

@@ -228,11 +228,19 @@ struct NodeReferee {
     // The first entry only founds the group, and a snapshot replaces what was applied before it.
     guard entry.index > snapshot?.index ?? 1 else { return }
     let record = records[position]
-    let known = entry.index <= record.disk.commit ? commits[Int(entry.index) - 2].entry : nil
-    try checkLaw(
-      .stateMachineSafety,
-      entry.index > record.applied && entry.term == known?.term && entry.content == known?.content,
-      "node \(position + 1) applies \(entry.text) after entry \(record.applied); committed is \(known?.text ?? "nothing there")"
+    let isDue = entry.index > record.applied && entry.index <= record.disk.commit
+    let due = isDue ? commits[Int(entry.index) - 2].entry : nil
+    // A program need not repeat the voters of an entry that it applies.
+    let request = { (entry: NodeEntry) in
+      NodeEntry(index: entry.index, term: entry.term, content: entry.content)
+    }
+    try StateMachineSafety.observe(
+      request(entry),
+      at: entry.index,
+      by: UInt64(position) + 1,
+      agreed: due.map(request),
+      detail:
+        ": \(entry.text) after entry \(record.applied); due is \(due?.text ?? "nothing there")"
     )
     try skip(to: entry.index - 1, at: position)
     records[position].applied = entry.index

@@ -220,11 +220,6 @@ struct ExploredMember: Sendable {
     _ chains: inout LogChains
   ) throws(BrokenRaftLaw) {
     for entry in entries {
-      try checkLaw(
-        .stateMachineSafety,
-        entry.index == chains.index(application) + 1,
-        "member \(id) applies \(entry.index) after \(chains.index(application))"
-      )
       application = chains.extend(application, by: entry)
       if entry.isConfChange { try change(entry, chains) }
     }

@@ -3,8 +3,7 @@ internal import RaftCore
 
 /// The laws that concern the whole cluster.
 ///
-/// These checks do not use `SafetyProperties.swift`, whose types record the history of one run. Here many
-/// runs reach the same state, so the history is part of that state.
+/// Many runs reach one state, so the history that `SafetyProperties.swift` needs is part of that state.
 extension Explorer {
   /// Checks a state after an action at one member, and records new leaders and commits.
   func check(
@@ -22,10 +21,12 @@ extension Explorer {
     if view.state == .leader, old.state != .leader || old.term != view.term {
       try checkLeader(view, &state, position)
     }
-    try checkLaw(
-      .stateMachineSafety,
-      table.chains.isPrefix(view.application, of: state.committed),
-      "member \(position + 1) applied other entries than were committed"
+    let applied = table.chains.index(view.application)
+    try StateMachineSafety.observe(
+      view.application,
+      at: applied,
+      by: UInt64(position + 1),
+      agreed: table.chains.prefix(of: state.committed, upTo: applied)
     )
     if view.log != old.log { try checkLogs(view, state, position) }
     try checkMatches(state)
@@ -37,22 +38,18 @@ extension Explorer {
     _ state: inout WorldState,
     _ position: Int
   ) throws(BrokenRaftLaw) {
-    let term = Int(view.term)
-    let other = state.leaders[term]
-    try checkLaw(
-      .electionSafety,
-      other == 0 || other == position + 1,
-      "\(other) and \(position + 1) lead term \(term)"
-    )
+    let (id, term, chains) = (UInt64(position + 1), Int(view.term), table.chains)
+    let other = UInt64(state.leaders[term])
+    var electionSafety = ElectionSafety(leaders: other == 0 ? [:] : [view.term: other])
+    try electionSafety.observe(leader: id, in: view.term)
     state.leaders[term] = position + 1
-    // A leader of an earlier term may win late; it need not have what later leaders committed.
-    let index = (0..<term).map { state.commits[$0] }.max() ?? 0
-    let committed = table.chains.prefix(of: state.committed, upTo: UInt64(index))
-    try checkLaw(
-      .leaderCompleteness,
-      table.chains.isPrefix(committed, of: view.log),
-      "leader \(position + 1) of term \(term) lacks the committed entry \(index), or one before it"
-    )
+    let committed = { [log = state.committed] in chains.prefix(of: log, upTo: $0) }
+    let commits = (0..<term).lazy.map { [ends = state.commits] term -> LeaderCompleteness.Commit in
+      (chains.term(committed(UInt64(ends[term]))), UInt64(ends[term]), UInt64(term))
+    }
+    try LeaderCompleteness.observe(leader: id, in: view.term, after: commits) { _, index in
+      chains.isPrefix(committed(index), of: view.log)
+    }
   }
 
   private func checkCommit(
@@ -97,14 +94,22 @@ extension Explorer {
     _ state: WorldState,
     _ position: Int
   ) throws(BrokenRaftLaw) {
+    let chains = table.chains
     for other in 0..<world.memberCount where other != position {
       let log = table.views[Int(state.members[other])].log
-      if let index = table.chains.conflict(view.log, log) {
-        throw BrokenRaftLaw(
-          .logMatching,
-          "members \(position + 1) and \(other + 1) have entries \(index) of one term that differ, "
-            + "or differ before it"
-        )
+      // Only the entries after the common beginning can differ.
+      guard let shared = chains.fork(view.log, log) else { continue }
+      var logMatching = LogMatching<LogChains.ID>()
+      for (member, last) in [(other, log), (position, view.log)] {
+        for entry in sequence(first: last, next: chains.before).prefix(while: { $0 != shared }) {
+          try logMatching.observe(
+            entry,
+            term: chains.term(entry),
+            index: chains.index(entry),
+            previousTerm: chains.term(chains.before(entry)),
+            by: UInt64(member + 1)
+          )
+        }
       }
     }
   }

@@ -53,21 +53,18 @@ struct LogChains: Sendable {
     prefix(of: other, upTo: links[Int(id)].index) == id
   }
 
-  /// Returns the highest index at which two logs violate log matching; nil if they do not.
-  ///
-  /// There they have the same term but different entries, or different logs before it.
+  /// Returns a log without its last entry.
+  func before(_ id: ID) -> ID { links[Int(id)].before }
+
+  /// Returns the longest log with which two others begin; nil if that is one of them.
   ///
   /// - Complexity: O(*entries*)
-  func conflict(_ id: ID, _ other: ID) -> UInt64? {
-    let end = min(links[Int(id)].index, links[Int(other)].index)
-    var (one, two) = (prefix(of: id, upTo: end), prefix(of: other, upTo: end))
+  func fork(_ id: ID, _ other: ID) -> ID? {
+    var (one, two) = (id, other)
     while one != two {
-      let (left, right) = (links[Int(one)], links[Int(two)])
-      if left.index == right.index, left.term == right.term { return left.index }
-      if left.index >= right.index { one = left.before }
-      if right.index >= left.index { two = right.before }
+      if index(one) >= index(two) { one = before(one) } else { two = before(two) }
     }
-    return nil
+    return one == id || one == other ? nil : one
   }
 
   // MARK: Snapshots

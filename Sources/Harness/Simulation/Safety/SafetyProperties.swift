@@ -5,10 +5,10 @@
 /// Election Safety (§5.2): no term has two leaders.
 package struct ElectionSafety: Sendable {
   /// The leader of each term.
-  package private(set) var leaders: [UInt64: UInt64] = [:]
+  package private(set) var leaders: [UInt64: UInt64]
 
-  /// Begins before the first election.
-  package init() {}
+  /// Begins after the elections of some terms.
+  package init(leaders: [UInt64: UInt64] = [:]) { self.leaders = leaders }
 
   /// A member leads a term.
   package mutating func observe(leader: UInt64, in term: UInt64) throws(BrokenRaftLaw) {
@@ -19,23 +19,16 @@ package struct ElectionSafety: Sendable {
 }
 
 /// Leader Append-Only (§5.3): as long as a member leads, its log only grows.
-package struct LeaderAppendOnly: Sendable {
-  /// For each term, the last entry that its leader has had so far.
-  private var ends: [UInt64: (term: UInt64, index: UInt64)] = [:]
-
-  /// Begins before the first election.
-  package init() {}
-
-  /// A leader has made a step.
+package enum LeaderAppendOnly {
+  /// A leader has made a step, before which its log ended with `old`.
   ///
   /// By Log Matching, a log that still has its old last entry has all before it.
-  package mutating func observe(
+  package static func observe(
     leader: UInt64,
     in term: UInt64,
-    last: (term: UInt64, index: UInt64),
+    after old: (term: UInt64, index: UInt64),
     has: (_ term: UInt64, _ index: UInt64) -> Bool
   ) throws(BrokenRaftLaw) {
-    guard let old = ends.updateValue(last, forKey: term) else { return }
     try checkLaw(
       .leaderAppendOnly,
       has(old.term, old.index),
@@ -99,18 +92,21 @@ package enum LeaderCompleteness {
 }
 
 /// State Machine Safety (§5.4.3): no two members apply different entries at one index.
-struct StateMachineSafety: Sendable {
-  /// For each index, the digest of all entries up to it.
-  private var digests: [UInt64: UInt64] = [0: 0, 1: 0]
-
+package enum StateMachineSafety {
   /// A member has applied an entry, or restored a snapshot.
-  mutating func observe(_ digest: UInt64, at index: UInt64, by member: UInt64)
-    throws(BrokenRaftLaw)
-  {
+  ///
+  /// `agreed` is what the group has at that index; nil if it has committed nothing there.
+  package static func observe<Applied: Equatable>(
+    _ applied: Applied,
+    at index: UInt64,
+    by member: UInt64,
+    agreed: Applied?,
+    detail: @autoclosure () -> String = ""
+  ) throws(BrokenRaftLaw) {
     try checkLaw(
       .stateMachineSafety,
-      digests.updateValue(digest, forKey: index) ?? digest == digest,
-      "member \(member) applied other entries up to \(index) than another member"
+      applied == agreed,
+      "member \(member) applied other entries up to \(index) than its group\(detail())"
     )
   }
 }
