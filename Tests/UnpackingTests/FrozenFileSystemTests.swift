@@ -37,6 +37,27 @@ struct FrozenFileSystemTests {
     }
   }
 
+  @Test func `a server that starts between two readings of its WAL causes no error`() throws {
+    let files = InMemoryFileSystem()
+    try files.createDirectory("data")
+    let member = try LoneMember(in: files, "data") { $0.segmentByteCount = 64 << 10 }
+    try member.put("key", "value")
+    member.pass(200)
+    let view = FrozenFileSystem(IdleMember(files: files))
+    let path = "data/member/wal/0000000000000000-0000000000000000.wal"
+    let report = try view.repeatingAfterChange(progress: SilentProgress()) {
+      _ = try view.reading("data", progress: SilentProgress()) { try verify(view) }
+      let (opened, written) = (try view.open(path), try files.openForWriting(path))
+      // A start clears what follows the last record in these two steps.
+      try written.truncate(to: 32 << 10)
+      let seen = try opened.bytes(at: 0, byteCount: 64 << 10).count
+      try written.allocate(byteCount: 64 << 10)
+      guard seen == 64 << 10 else { throw FileError.notFound(path: path) }
+      return try verify(view)
+    }
+    #expect(report.findings.filter { $0.severity != .notice }.map(\.problem.name) == [])
+  }
+
   @Test func `the same work makes errors appear if the files are read directly`() throws {
     let busy = try BusyMember(seed: 1, showsLocks: true)
     #expect((0..<10).contains { _ in (try? verify(busy))?.verdict ?? .errors == .errors })
@@ -129,6 +150,17 @@ private final class BusyMember: FileSystem, @unchecked Sendable {
   func open(_ path: String) throws(FileError) -> any ReadableFile {
     BusyFile(file: try files.open(path), owner: self)
   }
+}
+
+/// The files of a member whose locks cannot be seen.
+private struct IdleMember: FileSystem {
+  let files: InMemoryFileSystem
+
+  func status(_ path: String) throws(FileError) -> FileStatus { try files.status(path) }
+  func details(_ path: String) throws(FileError) -> FileDetails? { try files.details(path) }
+  func list(_ path: String) throws(FileError) -> [DirectoryEntry] { try files.list(path) }
+  func open(_ path: String) throws(FileError) -> any ReadableFile { try files.open(path) }
+  func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }
 }
 
 private struct BusyFile: ReadableFile {

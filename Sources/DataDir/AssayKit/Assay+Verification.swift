@@ -17,8 +17,18 @@ internal import Unpacking
 /// The order of a verification: each path alone, all of them together, and then the recovery.
 extension Assay {
   func verification(_ member: DeployedPaths, _ options: VerifyOptions) throws -> Verification {
-    let replays = options.replays
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
+    return try view.repeatingAfterChange(progress: progress) {
+      try verification(member, options, in: view)
+    }
+  }
+
+  private func verification(
+    _ member: DeployedPaths,
+    _ options: VerifyOptions,
+    in view: FrozenFileSystem
+  ) throws -> Verification {
+    let replays = options.replays
     var result = Verification([])
     (result.remarks, result.failures) = (member.remarks, member.failures)
     var replay = try checkEach(member, in: view, replays: replays, into: &result)

@@ -13,6 +13,8 @@ package final class FrozenFileSystem: Sendable {
   private let base: any FileSystem
   /// The frozen files and folders, by their normalized paths.
   private let frozen = Mutex<(files: [Components: PinnedFile], folders: Set<Components>)>(([:], []))
+  /// The members that were read without a copy, and the state of their files then.
+  private let unfrozen = Mutex<[(layout: DataDirLayout, stamps: [String: FileDetails])]>([])
 
   /// Creates the view, with nothing frozen.
   package init(_ base: any FileSystem) { self.base = base }
@@ -85,10 +87,33 @@ package final class FrozenFileSystem: Sendable {
       return try body()
     }
     let result = Result(catching: body)
-    if try stamps(of: layout) == before { return try result.get() }
+    if try stamps(of: layout) == before {
+      unfrozen.withLock { $0.append((layout, before)) }
+      return try result.get()
+    }
     try locked.get()
     try freeze(layout, progress: progress)
     return try body()
+  }
+
+  /// Returns the result of a body that goes on using the paths that it has been ``reading``.
+  ///
+  /// A supervisor may start a crashed server meanwhile, which rewrites the end of its WAL. Such a
+  /// member is frozen, and the body runs again.
+  ///
+  /// - Throws: What the body throws, or `FileError` if the files change and cannot be frozen.
+  package func repeatingAfterChange<Value>(progress: any ProgressSink, _ body: () throws -> Value)
+    throws -> Value
+  {
+    while true {
+      unfrozen.withLock { $0 = [] }
+      let result = Result(catching: body)
+      let changed = try unfrozen.withLock { $0 }.filter {
+        try !isFrozen($0.layout) && stamps(of: $0.layout) != $0.stamps
+      }
+      guard !changed.isEmpty else { return try result.get() }
+      for member in changed { try freeze(member.layout, progress: progress) }
+    }
   }
 
   /// Waits until the server of a frozen member has committed another consistent index.

@@ -49,9 +49,7 @@ struct LogEnd {
       guard let name = file.segment, let content = file.content else { continue }
       position = Position(sequence: name.sequence, offset: 0)
       lastIndex = max(name.firstIndex, 1) - 1
-      // A server truncates a segment when it begins the next one.
-      let padded = FileHead(content, end: content.byteCount)
-      var reader = SegmentReader(padded, path: file.path, seed: nil)
+      var reader = SegmentReader(content, path: file.path, seed: nil)
       try reader.forEach { step, window in
         switch step {
         case .record(let record):

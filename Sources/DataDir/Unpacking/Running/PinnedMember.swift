@@ -59,8 +59,13 @@ struct PinnedMember {
 
   /// Opens all files but the database.
   private func openAll() throws(FileError) -> [PinnedFile] {
-    try PinnedFile.all(in: layout.snap?.path, on: disk).filter { $0.name != "db" }
-      + PinnedFile.all(in: layout.wal?.path, on: disk)
+    let snapshots = try PinnedFile.all(in: layout.snap?.path, on: disk).filter { $0.name != "db" }
+    var segments = try PinnedFile.all(in: layout.wal?.path, on: disk)
+    // A server truncates the zeros of a segment when it starts, and when it begins the next one.
+    for place in segments.indices {
+      segments[place].content = segments[place].content.map { FileHead($0, end: $0.byteCount) }
+    }
+    return snapshots + segments
   }
 
   /// Chooses the files, as soon as the server is not in the middle of a write that they show.
