@@ -194,6 +194,14 @@ struct StoredFormTests {
     #expect(try shell("\"$ASSAY\" verify x.tar.gz").status == 0)
   }
 
+  @Test func `a report on a pipe prints no command that would read it again`() throws {
+    let backup = Repository.path("Fixtures/etcd-3.5-snapshot.db")
+    let run = try Tool.shell("head -c 400000 '\(backup)' | \"$ASSAY\" verify -")
+    #expect(run.status == 4 && !run.output.contains("assay recover"), "\(run)")
+    let empty = try Tool.shell(": | \"$ASSAY\" verify -")
+    #expect(empty.status == 8 && empty.errors.contains("the pipe is empty"), "\(empty)")
+  }
+
   @Test(arguments: [("verify -", "are untouched."), ("bolt exec etcd/member/snap/db", "use them.")])
   func `a trap ends with a line that owns the bug, and says what became of the files`(
     verb: String,

@@ -74,7 +74,7 @@ extension Command {
       """,
     arguments: [path, others],
     options: [
-      outputDirectory, inPlace, .acceptRepairLoss, .noBump, consistent, alone, keep, .clauses,
+      outputDirectory, inPlace, .acceptRepairLoss, .noBump, .consistent, alone, keep, .clauses,
     ]
       + Option.moments
       + [peerURLs, .logDirectory, .deployment, .unit, .writeOut] + Option.hosts,
@@ -97,7 +97,6 @@ private let path = Argument(
   "data directory of a stopped member, or a database",
   count: .optional
 )
-private let consistent = Option.flag("consistent", "keep only a state that the cluster really had")
 private let alone = Option.flag("alone", "make it the only member of its cluster")
 private let keep = Option.choice("keep", ["database", "wal"], "keep only the history of this part")
 private let others = Argument(
@@ -122,7 +121,7 @@ private let peerURLs = Option.text(
 
 private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   if arguments.has(inPlace) { try arguments.refuse([outputDirectory], with: "--in-place") }
-  if arguments.has(consistent) { try arguments.refuse(Option.moments, with: "--consistent") }
+  if arguments.has(.consistent) { try arguments.refuse(Option.moments, with: "--consistent") }
   let given = arguments.all(path) + arguments.all(others)
   var options = RepairOptions()
   (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
@@ -130,7 +129,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     throw UsageError("missing argument PATH")
   }
   (options.walDirectory, options.point) = (arguments.text(.logDirectory), try arguments.point())
-  (options.goesOnAlone, options.isConsistent) = (arguments.has(alone), arguments.has(consistent))
+  (options.goesOnAlone, options.isConsistent) = (arguments.has(alone), arguments.has(.consistent))
   options.keptHistory = arguments.text(keep).map { $0 == "wal" ? .wal : .database }
   options.peerURLs = try movedMembers(arguments)
   options.keepsRevision = arguments.has(.noBump)
@@ -156,7 +155,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     repair = try assay.planRepair(given, options: options)
   } catch {
     let ofMembers =
-      error == .needsDirectory ? [peerURLs, alone, consistent, keep] + Option.moments : []
+      error == .needsDirectory ? [peerURLs, alone, .consistent, keep] + Option.moments : []
     try arguments.refuse(ofMembers, with: "a single database")
     throw error
   }

@@ -19,6 +19,8 @@ extension Option {
     "no-bump",
     "keep the revision, although clients may have seen later ones"
   )
+  /// `--consistent` of the verbs that repair.
+  static let consistent = Option.flag("consistent", "keep only a state that the cluster really had")
   /// `-v` of these verbs.
   static let clauses = Option.flag("verbose", shorthand: "v", "also list the clauses of the proof")
 }

@@ -4,6 +4,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import Findings
 internal import Histories
+internal import SystemIO
 
 /// The report on one screen: what has happened, what a repair loses, and one command.
 ///
@@ -151,9 +152,13 @@ struct BriefReport {
   }
 
   private var commands: [Part] {
-    plan.options.enumerated().flatMap { position, option -> [Part] in
-      let command = result.command(forOption: position)
+    let isPiped = result.reports.contains { SequentialInput.isPipe($0.path) }
+    return plan.options.enumerated().flatMap { position, option -> [Part] in
+      let command = isPiped ? nil : result.command(forOption: position)
       guard position > 0 || plan.isConflict else {
+        guard !isPiped else {
+          return [(.always, ["A pipe is read once: for the command, verify the input as a file."])]
+        }
         let steps = option.steps.count <= Self.listedCountMax ? option.steps.map(\.pastedText) : []
         let lines = (command.map { [$0.text] } ?? steps).map { "  " + $0 }
         return [(.always, lines.isEmpty ? ["-v prints the steps, which need you"] : lines)]

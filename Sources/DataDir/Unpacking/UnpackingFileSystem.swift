@@ -122,7 +122,12 @@ package final class UnpackingFileSystem: Sendable {
     guard !input.isTerminal else {
       throw .file(.failed(path: path, operation: "read", reason: "standard input is a terminal"))
     }
-    return try unpacker.store(input.next)
+    let file = try unpacker.store(input.next)
+    guard file.byteCount > 0 else {
+      let reason = "the pipe is empty; the program that writes to it may have failed"
+      throw .file(.failed(path: path, operation: "read", reason: reason))
+    }
+    return file
   }
 
   private func regularFile(_ path: String) throws(UnpackError) -> (any ReadableFile)? {

@@ -15,6 +15,8 @@ extension Command {
     discussion: """
       Shows the raft metadata with the ConfState, and the members, the cluster version and
       the keys of the v2 store. If PATH is a directory, the newest valid file is shown.
+
+      Exits with 4 if that file is damaged, or a newer one had to be passed over.
       """,
     arguments: [path],
     options: [.writeOut, nodes, .redact],

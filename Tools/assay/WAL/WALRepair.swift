@@ -27,7 +27,8 @@ extension Command {
       """,
     arguments: [path],
     options: [
-      outputDirectory, inPlace, .acceptRepairLoss, .noBump, .logDirectory, .clauses, .writeOut,
+      outputDirectory, inPlace, .acceptRepairLoss, .noBump, .consistent, .logDirectory, .clauses,
+      .writeOut,
     ],
     examples: [
       Example("wal repair demo.etcd", "shows what a repair would do"),
@@ -64,7 +65,9 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
     of: member,
     using: [],
     walDirectory: arguments.text(.logDirectory) ?? finished?.log?.path,
-    goal: RepairGoal { $0.keepsRevision = arguments.has(.noBump) }
+    goal: RepairGoal {
+      ($0.keepsRevision, $0.isConsistent) = (arguments.has(.noBump), arguments.has(.consistent))
+    }
   )
   let command: ShellCommand = ["assay", "wal", "repair", given]
   return try RepairRun(
