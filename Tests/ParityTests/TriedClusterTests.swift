@@ -92,7 +92,8 @@ struct TriedClusterTests {
       "rm -r m1/member/wal/* && : >m2/member/wal/0000000000000000-0000000000000000.wal"
     )
     let plan = try Comparison.of("m3 m1 m2 full0.db", in: cluster.folder).recovery
-    #expect(plan.summary.contains("m3/member.old has more data"), "\(plan)")
+    // If the kill came before the first commit of m1, its old directory is named, too.
+    #expect(plan.summary.contains("more data than etcd serves in m3/member.old"), "\(plan)")
     try cluster.run("rm -r m?/member.old")
     let next = try Comparison.of("m3 m1 m2 full0.db", in: cluster.folder).recovery
     let first = next.steps.first { $0.command.contains(/assay (repair|restore)/) }

@@ -11,7 +11,11 @@ struct ZeroedOverflowTests {
     let folder = try OutageFolder()
     let server = try folder.start("m")
     let keys = (10..<34).map { "key-\($0)" }
-    for key in keys { try server.control("put", key, String(repeating: "v", count: 5_000)) }
+    for (position, key) in keys.enumerated() {
+      try server.control("put", key, String(repeating: "v", count: 5_000))
+      // A backup forces a commit, which leaves older copies of the last rows on free pages.
+      if position >= 18 { try server.control("snapshot", "save", folder.path("commit.db")) }
+    }
     try server.control("snapshot", "save", folder.path("backup.db"))
     server.kill()
     try folder.restore("backup.db", as: "sound")
@@ -20,7 +24,7 @@ struct ZeroedOverflowTests {
     let pages = Set(sound.ranges(of: Array("key-".utf8)).map { $0.lowerBound / 4096 })
       .filter { sound[$0 * 4096] == UInt8(ascii: "v") }
     try #require(pages.count >= 8)
-    for page in pages.sorted().prefix(8) {
+    for page in pages.sorted() {
       try folder.run("rm -rf d && cp -a sound d")
       try folder.damage("d") {
         $0.replaceSubrange(page * 4096..<(page + 1) * 4096, with: repeatElement(0, count: 4096))

@@ -97,11 +97,15 @@ package struct KnownDamage: Equatable, Sendable {
         && backend?.lastRowRevision ?? 0 > compacted
         && report.parts?.wal?.term(at: backend?.consistentIndex ?? 0) != nil
     }
-    let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
-    hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !showsLaterWrites($0) }
-    isRootLost = isDamaged && backend?.consistentIndex == nil
     // The rows after a lost page do not fit those before it either; that is no sign of an old leaf.
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
+    let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
+    hidesEnds =
+      hasStrayRoot
+      || ofRows.contains {
+        $0.isOne(of: ends) && !showsLaterWrites($0) && !$0.isCopyOfLostRow(causes)
+      }
+    isRootLost = isDamaged && backend?.consistentIndex == nil
     isMixed =
       hidesEnds || isRootLost || causes.contains { $0.problem == .rowChain }
       || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
@@ -186,6 +190,14 @@ package struct KnownDamage: Equatable, Sendable {
   /// Notes that the tree has a well-formed leaf of an earlier commit.
   mutating func noteOldLeaf() {
     (isDamaged, isMixed, hidesEnds, hasOldLeaf) = (true, true, true, true)
+  }
+}
+
+extension Finding {
+  /// Whether it is about the free copy of a row that one of some causes has made unreadable.
+  fileprivate func isCopyOfLostRow(_ causes: [Finding]) -> Bool {
+    problem == .orphanRows && place.revision != nil
+      && !causes.contains { $0.problem == problem && $0.place == place }
   }
 }
 

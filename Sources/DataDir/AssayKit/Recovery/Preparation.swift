@@ -101,7 +101,7 @@ struct Preparation {
     let command = outage.verify(outage.paths + found)
     return plan(
       "compare with \(listed(found.map(shown)))",
-      "Let no client write yet: \(listed(found.map(shown))) has more data than what etcd serves.",
+      "Let no client write yet: there is more data than etcd serves in \(listed(found.map(shown))).",
       [RecoveryStep(command, .verifyAll)]
     )
   }
