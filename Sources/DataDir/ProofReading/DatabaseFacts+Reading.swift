@@ -47,6 +47,9 @@ extension DatabaseFacts {
     let mayBeMixed = hasLostPage && report.parts?.wal.map(mayHideOldPage) == true
     isWhole = backend?.isWhole == true && !mayBeMixed && !damage.isDamaged && !damage.hasWrongRows
     hasLostWrites = damage.isMixed || damage.mayBeUnwritten
+    mayHaveOldLeaf =
+      damage.mayBeUnwritten && compaction.scheduled > 0
+      && report.parts?.wal.map(mayHideOldPage) == true
     spans = damage.isMixed || mayBeMixed ? [] : found.shown
     neighbors = Self.joined(found.shown + found.spans.map(\.range))
     for bucket in EtcdBucket.allCases where bucket != .key {
@@ -90,7 +93,8 @@ extension DatabaseFacts {
     let log = try source.log()
     guard log.restoreIndex != nil || revision - 1 > index ?? .max else { return roots }
     let last = rows.last { $0.isReached && $0.isPut }
-    return log.writes.contains { $0.content == last?.content } ? roots.filter(\.hasPresentRows) : []
+    let isWritten = log.writes.contains { $0.content == last?.content }
+    return roots.filter { $0.hasPresentRows && isWritten || $0.isBeyondEnd && $0.term == term }
   }
 
   /// Whether a WAL cannot show an old page, on a disk that is known to have lost writes.

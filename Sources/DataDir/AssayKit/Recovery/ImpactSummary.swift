@@ -93,8 +93,9 @@ extension RepairPlan {
   func concernedKeys(progress: any ProgressSink) throws -> (
     count: Int, areObjects: Bool, example: String?
   ) {
-    let certain = losses.filter(\.isCertain).unservedKeys
-    let lost = affectedKeys.filter((certain.isEmpty ? losses.unservedKeys : certain).contains)
+    // The first line has one verb, so "loses" must not count keys that are only perhaps lost.
+    let certain = losses.filter(\.isCertain)
+    let lost = affectedKeys.filter((certain.isEmpty ? losses : certain).unservedKeys.contains)
     let all = losesData ? lost : try ChangedKeys(self).mended()
     let objects = all.filter { ObjectKey.title(of: $0) != nil }
     let keys = objects.isEmpty ? all : objects

@@ -66,7 +66,7 @@ extension BackendFacts {
     let asked = Set(wal.compactions.map(\.revision))
     return freeRoots.filter { root in
       // Skip the root page that `--mark-compacted` wrote: it still has the backup's index.
-      !wal.isRestored
+      !wal.isRestored || root.isBeyondEnd && root.term > 1 && root.term == term
         || root.isAfterRestore && (isInterrupted(wal) || asked.contains(root.compactRevision))
           && root.finishedCompactRevision >= finishedCompactRevision ?? 0
     }

@@ -32,6 +32,7 @@ struct BaseClause {
     let isRootRight = found.isEmpty && hasLastRow || !database.spans.isEmpty
     found += buckets(of: database, isRootRight ? copies : Array(copies.dropFirst()))
     return found + overflowingRows(of: database, copies)
+      + (found.isEmpty ? oldLeaves(of: database, copies) : [])
   }
 
   /// Returns what is not proven of the rows of a damaged database.
@@ -242,9 +243,17 @@ struct BaseClause {
       ? [] : [Objection(.unwritten, about: Set(rows.map(\.content.key)))]
   }
 
+  /// After lost writes, only a copy shows that the gaps of a compaction hide no old leaf.
+  private func oldLeaves(of database: DatabaseFacts, _ copies: [Copy]) -> [Objection] {
+    let isConfirmed = copies.dropFirst().contains { copy, shared in
+      copy.isWhole && !copy.mayHaveOldLeaf && min(copy.revision, shared) >= start.compaction
+    }
+    let doubt = "single earlier writes: the disk has lost writes, and a compaction would hide that"
+    return database.mayHaveOldLeaf && !isConfirmed ? [Objection(.mayBeLost, .told(doubt))] : []
+  }
+
   /// The other buckets have no history, so each must be whole in a database after the same entry.
   private func buckets(of base: DatabaseFacts, _ copies: [Copy]) -> [Objection] {
-
     let settings = Settings(start.buckets)
     // A copy may have inherited what the WAL contradicts.
     let refuted = base.refutedBuckets.filter {

@@ -60,19 +60,24 @@ struct LinkClause {
       || logs.areOthersEnough
   }
 
-  /// Whether the result may continue the history that the member left when it was restored.
+  /// Whether the result may continue a history that the member left when it was restored.
   ///
-  /// This is true if the member was restored and has no WAL entries, the base shows no restore, and
-  /// the result has later revisions than the member's database.
+  /// That is the original one, or that of another restore: all have the rows of the backup. Without
+  /// entries of its own, the member is tied to later rows only by one that a restored log has written.
   ///
   /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or
   /// a revision bump.
   private var mayBeAbandoned: Bool {
-    guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database, let index = own.index
+    guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database,
+      let index = own.index,
+      Int64(clamping: index) < own.revision - 1,
+      pool.history.rows.last?.sum.main ?? 0 > own.revision
     else { return false }
-    return Int64(clamping: index) < own.revision - 1
-      && Int64(clamping: start.index) >= start.revision - 1
-      && pool.history.rows.last?.sum.main ?? 0 > own.revision
+    let isTied = pool.sources.contains { source in
+      pool.isOfHistory(source)
+        && source.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
+    }
+    return !isTied || Int64(clamping: start.index) >= start.revision - 1
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {

@@ -75,6 +75,8 @@ package struct DatabaseFacts: Sendable {
   package var isReadable = false
   /// Whether the disk has lost writes, so that an overflow page may be an old one.
   package var hasLostWrites = false
+  /// Whether an old leaf would then look like the work of its compaction, and no replay tells.
+  package var mayHaveOldLeaf = false
   /// Whether it has the members that the WAL beside it has at its consistent index.
   package var hasMembersOfLog = true
   /// Why it is not the state of a WAL although its pages pass; nil if nothing says so.

@@ -180,6 +180,7 @@ extension BoltWalk {
     {
       for place in facts.freeRoots.indices {
         facts.freeRoots[place].hasPresentRows = facts.freeRoots[place].rowsChecksum == present
+        facts.freeRoots[place].isBeyondEnd = facts.freeRoots[place].page >= bound
       }
     }
     // The root of another commit may have been reached in the place of a leaf.

@@ -19,7 +19,7 @@ extension MVCCCheck {
   /// M7: whether the higher of two compaction marks is damaged.
   ///
   /// A compaction can remove the last row, if that is a tombstone (etcd#17780). But it has then been
-  /// scheduled by an entry, and has removed all replaced rows before.
+  /// scheduled by a recent entry or before a backup, and has removed all replaced rows.
   func isBeyondRows(finished: Int64, scheduled: Int64) -> Bool {
     guard backend.isWhole, scheduled > 0, finished != scheduled,
       max(finished, scheduled) > rows.lastRevision?.main ?? 1
@@ -28,9 +28,9 @@ extension MVCCCheck {
     guard let wal, wal.isWhole, let index = backend.consistentIndex,
       wal.firstIndex ?? .max <= index, index <= wal.lastValidIndex
     else { return false }
-    let asked = wal.compactions.map(\.revision)
-    return !asked.contains(scheduled)
-      && (asked.contains(finished) || rows.rowCount > rows.putKeyCount + 1)
+    let isAsked = wal.compactions.contains { $0.revision == scheduled }
+    let mayBeOfBackup = index == wal.restorePoint && rows.rowCount <= rows.putKeyCount + 1
+    return !isAsked && !mayBeOfBackup
   }
 
   /// M10: the database has reached the revisions at which Kubernetes compacts.
