@@ -22,9 +22,9 @@ struct OneScreenTests {
     #expect(commandCount > 30)
   }
 
-  /// The fixture's WAL ends with a snapshot record, which starts at byte 248.
-  @Test(arguments: [248, 260, 287])
-  func `the WAL of a restore that is cut in its last record has one plan`(byteCount: Int) throws {
+  /// The fixture's WAL has its entry at byte 80, its hard state at 208, and a snapshot at 248.
+  @Test(arguments: [80, 100, 208, 230, 248, 260, 287])
+  func `the WAL of a restore has one plan, wherever it is cut`(byteCount: Int) throws {
     let restored = Repository.path("Fixtures/etcd-3.5-restored")
     let desk = try Desk("cp -R '\(restored)' r && truncate -s \(byteCount) r/member/wal/*.wal")
     let report = try desk.run("assay verify r").output

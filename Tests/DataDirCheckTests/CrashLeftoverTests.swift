@@ -98,6 +98,7 @@ struct CrashLeftoverTests {
     image.set("cluster", "clusterVersion", Array("3.4.0".utf8))
     image.remove("members", "2b")
     let restore = WALSnapshot(index: 3, term: 1, confState: nil)
+    image.records[3] = .state(HardState(term: 1, vote: 0x1a, commit: 3))
     image.records.insert(.snapshot(restore), at: 4)
     #expect(try severity(of: "C5", in: image.files()) == nil)
   }

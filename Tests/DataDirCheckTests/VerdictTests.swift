@@ -252,6 +252,7 @@ struct VerdictTests {
   @Test func `a term that holds the consistent index back is deleted`() throws {
     var image = MemberImage()
     let restore = WALSnapshot(index: 3, term: 1, confState: MemberImage.confState)
+    image.records[3] = .state(HardState(term: 1, vote: 0x1a, commit: 3))
     image.records.insert(.snapshot(restore), at: 4)
     image.rollBackDatabase(to: 10)
     image.set("meta", MetaKey.term.rawValue, bigEndian(9))

@@ -55,10 +55,8 @@ package struct HashedLog: Sendable {
   var hasV2Writes = false
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
-  /// Index of the snapshot with which a restore began the log; nil if none did.
-  ///
-  /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
-  package internal(set) var restoreIndex: UInt64?
+  /// How the log began.
+  var origin = LogOrigin()
 
   /// Index of the snapshot with which `assay repair` began the log; nil if it did not.
   ///
@@ -67,8 +65,13 @@ package struct HashedLog: Sendable {
   /// The last entry that this repair has copied from the old log of a lone voter; otherwise nil.
   package internal(set) var lastCopiedIndex: UInt64?
 
+  /// Index of the snapshot with which a restore began the log; nil if none did.
+  package var restoreIndex: UInt64? { origin.restoreIndex }
+
   /// Whether it begins with the first write of its cluster.
-  package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
+  package var isFounding: Bool {
+    runs.first?.lowerBound == 1 && origin.showsBootstrap(lastTerm: entries.last?.term ?? 0)
+  }
 
   /// Whether the WAL starts at index 1 and has no client request, as after the old WAL is deleted.
   ///
@@ -115,7 +118,8 @@ package struct HashedLog: Sendable {
           }
           if isAfterDamage, entry.index <= commit { valid.takeDamage() }
           isAfterDamage = false
-          holes.takeEntry()
+          let isOld = entry.index <= valid.writtenIndex ?? 0 && entry.term <= all.last?.term ?? 0
+          holes.takeEntry(record, isRepeated: isOld, after: valid.writtenIndex ?? 0)
           let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
           valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
           firstWrites.append(allWrites.count)
@@ -125,14 +129,14 @@ package struct HashedLog: Sendable {
           // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
           guard state.term > 0 else { return leaveOut(entryCount: 1) }
           if record.crcState == .verified, state.term >= lastTerm { holes.takeHardState() }
-          if record.crcState == .verified, state.isOfRestore { restoreIndex = state.commit }
+          if record.crcState == .verified { origin.take(state) }
           (commit, lastTerm) = (max(commit, state.commit), max(lastTerm, state.term))
           valid.take(commit: commit)
           if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }
         case .snapshot where !record.isInPlaceOfMetadata:
           let snapshot = try WALSnapshot(decoding: bytes)
           valid.take(snapshot: snapshot.index, term: snapshot.term)
-          if snapshot.index > 0, snapshot.term <= 1 { restoreIndex = snapshot.index }
+          origin.take(snapshot)
           if isEmpty { repairIndex = snapshot.index }
           if isEmpty { isCopied = snapshot.confState?.voters.count == 1 }
           // Every WAL begins with the record of an empty snapshot.

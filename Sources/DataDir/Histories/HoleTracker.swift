@@ -44,7 +44,14 @@ struct HoleTracker {
     add(LogHole(byteCount: record.frameByteCount, entryCount: entryCount), after: index)
   }
 
-  mutating func takeEntry() { if !last.afterEntry.isEmpty { last.afterEntry = [] } }
+  /// Takes an entry, which ends the holes before it.
+  ///
+  /// One that repeats an earlier place of the log is a misdirected write, and part of the hole.
+  mutating func takeEntry(_ record: DecodedRecord, isRepeated: Bool, after index: UInt64) {
+    guard !last.afterEntry.isEmpty else { return }
+    guard isRepeated else { return last.afterEntry = [] }
+    add(LogHole(byteCount: record.frameByteCount, entryCount: nil), after: index)
+  }
 
   mutating func takeHardState() { if !last.afterState.isEmpty { last.afterState = [] } }
 

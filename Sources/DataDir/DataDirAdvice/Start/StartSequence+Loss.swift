@@ -8,7 +8,7 @@ extension StartSequence {
   /// Returns what the server does wrong; nil if nothing.
   func lostContent(_ log: LogAtStart, consistentIndex: UInt64) -> Lack? {
     guard release.line > .v2_3 else { return nil }
-    if parts.backend == nil, log.start.index == 0, isRestored {
+    if parts.backend == nil, log.start.index == 0, parts.wal?.isRestored == true {
       return .restoredRows
     }
     if let revision = strayRevision {
@@ -34,11 +34,6 @@ extension StartSequence {
     if finding.problem == .truncated { return true }
     guard finding.has(.stopsReading), let last = parts.wal?.segments.last else { return false }
     return finding.place.file?.hasSuffix(last.name) == true
-  }
-
-  /// Whether the log has the snapshot record of a restore; it has term 1, which no election has.
-  private var isRestored: Bool {
-    parts.wal?.snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 } ?? false
   }
 
   /// Index after which the server applies entries whose rows already exist; nil if it does not.

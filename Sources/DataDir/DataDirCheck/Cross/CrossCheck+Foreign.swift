@@ -44,7 +44,7 @@ extension CrossCheck {
     let isBehind =
       backend.term == 1 && !backend.hasLeftoverTerm
       && index < max(snap?.loaded?.index ?? 0, max(wal.firstIndex ?? 1, 1) - 1)
-    guard index > 0, backend.rowCount > 0, wal.isWhole, !wal.isRestored, isFounding || isBehind
+    guard index > 0, backend.rowCount > 0, wal.isWhole, wal.showsBootstrap, isFounding || isBehind
     else { return }
     add(
       .databaseRestored,

@@ -1,4 +1,5 @@
-package import EtcdMessages
+internal import DataDirReading
+internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -144,26 +145,20 @@ extension CrossCheck {
   }
 }
 
-extension HardState {
-  /// Whether a restore has written it: it has a vote in term 1, in which no member ever campaigns.
-  package var isOfRestore: Bool { term == 1 && vote != 0 }
-}
-
 extension WALReport {
   /// Index of the snapshot that a restore made; nil if the log has no record of one.
-  ///
-  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term. The hard
-  /// state shows the restore if the WAL was cut before the snapshot.
-  package var restorePoint: UInt64? {
-    snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
-      ?? hardState.flatMap { $0.isOfRestore ? $0.commit : nil }
-  }
+  package var restorePoint: UInt64? { origin.restoreIndex }
 
   /// Whether a restore created the log.
   package var isRestored: Bool { restorePoint != nil }
 
+  /// Whether its records show that no restore created it.
+  var showsBootstrap: Bool { origin.showsBootstrap(lastTerm: termRuns.last?.term ?? 0) }
+
   /// Whether the WAL starts at index 1 and is not from a restore, so it can rebuild the database.
-  package var beginsWithoutDatabase: Bool { firstIndex ?? 1 == 1 && !isRestored }
+  package var beginsWithoutDatabase: Bool {
+    firstIndex.map { $0 == 1 && showsBootstrap } ?? !isRestored
+  }
 
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {

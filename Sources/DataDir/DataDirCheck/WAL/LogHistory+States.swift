@@ -26,6 +26,7 @@ extension LogHistory {
       openOverwrite = nil
     }
     report.hardState = state
+    report.origin.take(state)
   }
 
   private static func regression(
@@ -76,5 +77,6 @@ extension LogHistory {
       dropRequests(from: (report.hardState?.commit ?? 0) &+ 1)
     }
     report.entries.take(snapshot: snapshot.index, term: snapshot.term)
+    report.origin.take(snapshot)
   }
 }

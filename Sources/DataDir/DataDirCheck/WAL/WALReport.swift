@@ -139,6 +139,8 @@ package struct WALReport: Sendable {
   package var entries = ValidEntries()
   /// Last hard state.
   package var hardState: HardState?
+  /// How the log began.
+  var origin = LogOrigin()
   /// Snapshot records in file order.
   package var snapshots: [LoggedSnapshot] = []
   /// Entries about membership, versions, downgrades, auth, alarms and compactions, by index.

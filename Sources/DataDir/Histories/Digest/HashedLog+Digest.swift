@@ -102,7 +102,7 @@ extension HashedLog {
     guard 0 < first, first <= end, restored < .max else {
       throw bytes.fault("an index is impossible")
     }
-    (restoreIndex, committed) = (restored == 0 ? nil : restored, first..<end)
+    (origin, committed) = (LogOrigin(restoreIndex: restored == 0 ? nil : restored), first..<end)
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 2)) {
       let (first, last) = (try bytes.number(), try bytes.number())
       guard runs.last?.upperBound ?? 0 < first, first <= last, last < .max else {

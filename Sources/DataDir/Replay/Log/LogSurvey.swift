@@ -27,12 +27,8 @@ package struct LogSurvey: Sendable {
   package internal(set) var metadata: MemberMetadata?
   /// Snapshot records, in file order.
   package internal(set) var snapshots: [WALSnapshot] = []
-  /// Whether a restore created the log, so that the database is older than entry 1.
-  ///
-  /// A restore writes a vote in term 1, in which no member ever campaigns.
-  ///
-  /// > Source: formats.md §4.4, step 5.
-  package internal(set) var isRestored = false
+  /// How the log began.
+  var origin = LogOrigin()
 
   /// Minor number of the last cluster version that an entry sets; nil for none.
   private var clusterMinor: Int?
@@ -89,8 +85,13 @@ package struct LogSurvey: Sendable {
     clusterMinor = version.minor
   }
 
+  /// Whether a restore created the log, so that the database is older than entry 1.
+  package var isRestored: Bool { origin.restoreIndex != nil }
+
   /// Whether the log has entry 1 and no earlier state exists.
-  package var reachesBack: Bool { indexes?.lowerBound == 1 && !isRestored }
+  package var reachesBack: Bool {
+    indexes?.lowerBound == 1 && origin.showsBootstrap(lastTerm: lastTerm)
+  }
 }
 
 /// A place in a log.

@@ -77,11 +77,12 @@ struct LogSurveyor {
       survey.commit = max(survey.commit, state.commit)
       // A snapshot of the leader has replaced the entries.
       if survey.entries.take(commit: state.commit) == .begin { breaks.append(.log) }
-      if state.isOfRestore { survey.isRestored = true }
+      survey.origin.take(state)
     case .snapshot:
       tail?.write.takeOther(.snapshot, at: record.offset)
       let snapshot = try WALSnapshot(decoding: data)
       survey.snapshots.append(snapshot)
+      survey.origin.take(snapshot)
       survey.entries.take(snapshot: snapshot.index, term: snapshot.term)
     case .metadata:
       tail?.write.takeOther(.metadata, at: record.offset)

@@ -175,8 +175,8 @@ package struct MVCCCheck {
   /// M10: the revision is not higher than the entries of a complete log allow.
   private mutating func checkRevisionAgainstLog() {
     guard let wal, let index = backend.consistentIndex else { return }
-    guard let last = rows.lastRevision?.main, wal.isWhole, wal.firstIndex == 1,
-      !wal.isRestored, let lastIndex = wal.lastIndex, lastIndex >= index
+    guard let last = rows.lastRevision?.main, wal.isWhole, wal.beginsWithoutDatabase,
+      let lastIndex = wal.lastIndex, lastIndex >= index
     else {
       result.unproven.append(
         "the number of revisions: the WAL does not have every entry since the first"

@@ -19,6 +19,8 @@ extension WALReport: JSONRecord {
     fields("soundPart", &soundPart)
     if let found = fields.derived("snapshots", snapshots.map(\.snapshot)) {
       snapshots = found.map { LoggedSnapshot(snapshot: $0, file: "", offset: 0) }
+      for snapshot in found { origin.take(snapshot) }
+      if let hardState { origin.take(hardState) }
     }
     if let found = fields.derived("keptEntries", publicEntries) {
       keptEntries = found.compactMap(LoggedEntry.init)
