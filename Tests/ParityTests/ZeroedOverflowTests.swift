@@ -13,7 +13,7 @@ struct ZeroedOverflowTests {
     let keys = (10..<34).map { "key-\($0)" }
     for (position, key) in keys.enumerated() {
       try server.control("put", key, String(repeating: "v", count: 5_000))
-      // A backup forces a commit, which leaves older copies of the last rows on free pages.
+      // `snapshot save` forces a bbolt commit. Each commit frees a page with copies of rows.
       if position >= 18 { try server.control("snapshot", "save", folder.path("commit.db")) }
     }
     try server.control("snapshot", "save", folder.path("backup.db"))

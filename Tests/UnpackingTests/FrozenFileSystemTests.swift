@@ -48,7 +48,7 @@ struct FrozenFileSystemTests {
     let report = try view.repeatingAfterChange(progress: SilentProgress()) {
       _ = try view.reading("data", progress: SilentProgress()) { try verify(view) }
       let (opened, written) = (try view.open(path), try files.openForWriting(path))
-      // A start clears what follows the last record in these two steps.
+      // At startup, etcd truncates the segment after its last record and preallocates it again.
       try written.truncate(to: 32 << 10)
       let seen = try opened.bytes(at: 0, byteCount: 64 << 10).count
       try written.allocate(byteCount: 64 << 10)

@@ -44,9 +44,9 @@ struct HoleTracker {
     add(LogHole(byteCount: record.frameByteCount, entryCount: entryCount), after: index)
   }
 
-  /// Takes an entry, which ends the holes before it.
+  /// Records a valid entry, so the holes before it are no longer at the end of the WAL.
   ///
-  /// One that repeats an earlier place of the log is a misdirected write, and part of the hole.
+  /// A duplicate of an earlier entry comes from a misdirected write, and counts as a hole.
   mutating func takeEntry(_ record: DecodedRecord, isRepeated: Bool, after index: UInt64) {
     guard !last.afterEntry.isEmpty else { return }
     guard isRepeated else { return last.afterEntry = [] }

@@ -194,7 +194,7 @@ package struct KnownDamage: Equatable, Sendable {
 }
 
 extension Finding {
-  /// Whether it is about the free copy of a row that one of some causes has made unreadable.
+  /// Whether it reports a row on a free page only because the row in the tree is damaged.
   fileprivate func isCopyOfLostRow(_ causes: [Finding]) -> Bool {
     problem == .orphanRows && place.revision != nil
       && !causes.contains { $0.problem == problem && $0.place == place }

@@ -37,9 +37,9 @@ package struct Difference {
   package private(set) var touchedKeys: Set<UInt64> = []
   /// The keys that the member's database has otherwise, if that may be a foreign one.
   private(set) var replacedKeys: HashedLoss?
-  /// Whether every entry that is missing from the result is known to be newer than the result.
+  /// Whether all missing entries are known to come after the last entry of the result.
   ///
-  /// False if the result is assembled from single rows, or may be from another history.
+  /// False if the result is a salvage, or its database may belong to another history.
   let knowsOrder: Bool
 
   /// Compares the result of a claim with the sources of its proof.

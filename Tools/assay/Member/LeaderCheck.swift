@@ -8,7 +8,7 @@ struct LeaderCheck {
 
   let output: Output
 
-  /// Returns whether the member reports a leader; nil if it cannot be asked.
+  /// Returns whether the member has a leader; nil if its status request fails.
   func hasLeader(_ server: RunningServer) -> Bool? {
     var connection = ParsedArguments()
     for option in Option.connection {

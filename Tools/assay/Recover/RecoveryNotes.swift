@@ -114,7 +114,7 @@ struct NotesFolder {
 
   /// Finds the notes of an earlier run by its command-line paths.
   ///
-  /// A run that was killed at its very start or end has no marker files that lead to its notes.
+  /// If a run is killed at its start or end, its notes exist but no marker file points to them.
   static func find(on paths: [String]) throws -> (folder: NotesFolder, notes: RecoveryNotes)? {
     let (disk, state) = (DiskFileSystem(), try NotesFolder().path.parentDirectory)
     for entry in try disk.exists(state) ? disk.list(state) : [] {

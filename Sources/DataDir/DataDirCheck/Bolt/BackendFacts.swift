@@ -76,7 +76,7 @@ package struct RootMarks: Equatable, Sendable {
   package var term: UInt64 = 0
   /// The page that has them, if it is free; otherwise 0.
   package var page: UInt64 = 0
-  /// Whether it lies above the high-water mark, at which a backup ends.
+  /// Whether its page is above the high-water mark; a backup has no such pages.
   package internal(set) var isBeyondEnd = false
   /// Checksum of its entry for bucket `key`.
   var rowsChecksum: UInt32?

@@ -152,7 +152,7 @@ extension WALReport {
   /// Whether a restore created the log.
   package var isRestored: Bool { restorePoint != nil }
 
-  /// Whether its records show that no restore created it.
+  /// Whether the WAL is known to come from a cluster bootstrap, and not from a restore.
   var showsBootstrap: Bool { origin.showsBootstrap(lastTerm: termRuns.last?.term ?? 0) }
 
   /// Whether the WAL starts at index 1 and is not from a restore, so it can rebuild the database.

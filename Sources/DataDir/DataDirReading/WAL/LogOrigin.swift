@@ -2,9 +2,9 @@ package import EtcdMessages
 
 /// How a log began: with the bootstrap of a cluster, or with a restore.
 ///
-/// Both first write an entry of term 1 for each member, so a WAL that is cut after these shows
-/// neither. Then comes a hard state of term 1, in which no member ever campaigns. Only that of a
-/// restore has a vote, and a snapshot follows it.
+/// Both write one entry of term 1 for each member, and then a hard state of term 1. Only a restore
+/// sets a vote in that hard state, and writes a snapshot record after it. If the WAL is truncated
+/// before the hard state, its origin is unknown.
 ///
 /// > Source: formats.md §4.4, step 5.
 package struct LogOrigin: Sendable {

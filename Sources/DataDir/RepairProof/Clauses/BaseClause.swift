@@ -243,7 +243,7 @@ struct BaseClause {
       ? [] : [Objection(.unwritten, about: Set(rows.map(\.content.key)))]
   }
 
-  /// After lost writes, only a copy shows that the gaps of a compaction hide no old leaf.
+  /// After lost writes, a stale leaf page looks compacted; only a second database rules it out.
   private func oldLeaves(of database: DatabaseFacts, _ copies: [Copy]) -> [Objection] {
     let isConfirmed = copies.dropFirst().contains { copy, shared in
       copy.isWhole && !copy.mayHaveOldLeaf && min(copy.revision, shared) >= start.compaction

@@ -75,7 +75,7 @@ package struct DatabaseFacts: Sendable {
   package var isReadable = false
   /// Whether the disk has lost writes, so that an overflow page may be an old one.
   package var hasLostWrites = false
-  /// Whether an old leaf would then look like the work of its compaction, and no replay tells.
+  /// Whether a lost write may have left a stale leaf page, whose missing rows look compacted.
   package var mayHaveOldLeaf = false
   /// Whether it has the members that the WAL beside it has at its consistent index.
   package var hasMembersOfLog = true

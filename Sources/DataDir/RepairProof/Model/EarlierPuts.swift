@@ -13,7 +13,7 @@ struct EarlierPuts {
   private let puts: [HashedWrite]
   /// Whether an alarm or auth may have refused a put.
   var mayRefuse: Bool
-  /// The last revision that is certainly older than the truncation of the WAL; nil without one.
+  /// The last revision known to be written before the WAL was cut; nil if it is not truncated.
   ///
   /// A lost entry may have written the same value again, so a later row cannot be matched to a put.
   var lastLoggedRevision: Int64?

@@ -13,7 +13,7 @@ package final class FrozenFileSystem: Sendable {
   private let base: any FileSystem
   /// The frozen files and folders, by their normalized paths.
   private let frozen = Mutex<(files: [Components: PinnedFile], folders: Set<Components>)>(([:], []))
-  /// The members that were read without a copy, and the state of their files then.
+  /// The members that were read without freezing, with the inode and mtime of each file.
   private let unfrozen = Mutex<[(layout: DataDirLayout, stamps: [String: FileDetails])]>([])
 
   /// Creates the view, with nothing frozen.
@@ -96,7 +96,7 @@ package final class FrozenFileSystem: Sendable {
     return try body()
   }
 
-  /// Returns the result of a body that goes on using the paths that it has been ``reading``.
+  /// Runs `body`, and runs it again if a member that it read with ``reading`` has changed since.
   ///
   /// A supervisor may start a crashed server meanwhile, which rewrites the end of its WAL. Such a
   /// member is frozen, and the body runs again.

@@ -56,7 +56,7 @@ struct LogChains: Sendable {
   /// Returns a log without its last entry.
   func before(_ id: ID) -> ID { links[Int(id)].before }
 
-  /// Returns the longest log with which two others begin; nil if that is one of them.
+  /// Returns the longest common prefix of two logs; nil if one is a prefix of the other.
   ///
   /// - Complexity: O(*entries*)
   func fork(_ id: ID, _ other: ID) -> ID? {

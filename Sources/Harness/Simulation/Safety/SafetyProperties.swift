@@ -20,7 +20,7 @@ package struct ElectionSafety: Sendable {
 
 /// Leader Append-Only (§5.3): as long as a member leads, its log only grows.
 package enum LeaderAppendOnly {
-  /// A leader has made a step, before which its log ended with `old`.
+  /// Checks a leader's log after a step; `old` was its last entry before that step.
   ///
   /// By Log Matching, a log that still has its old last entry has all before it.
   package static func observe(
