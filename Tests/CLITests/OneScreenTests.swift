@@ -34,6 +34,45 @@ struct OneScreenTests {
     )
   }
 
+  /// The WAL ends before the rows of the zeroed page, so no file has the keys that are lost.
+  private static let twoDamages =
+    "truncate -s 1390000 d/member/wal/*.wal"
+    + " && dd if=/dev/zero of=d/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
+
+  @Test func `the first line does not count keys as lost that are only perhaps lost`() throws {
+    let report = try Desk(large: Self.twoDamages).run("assay verify d").output
+    #expect(
+      report.hasPrefix("1 page of the database is damaged; a repair loses writes\n"),
+      "\(report)"
+    )
+  }
+
+  @Test func `wal repair takes the option that it offers`() throws {
+    let desk = try Desk(large: Self.twoDamages)
+    #expect(try desk.run("assay wal repair d").output.contains("or, with --consistent"))
+    for (option, hasLastKey) in [("--consistent", false), ("", true)] {
+      let repair = try desk.run(
+        "rm -rf new; assay wal repair d \(option) --accept-loss --output new"
+      )
+      let last = try desk.run("assay export new --prefix /registry/pods/last")
+      #expect(repair.status == 1 && last.output.isEmpty != hasLastKey, "\(repair) \(last)")
+    }
+  }
+
+  @Test func `backups of one history are compared in a chain, and another history is still found`()
+    throws
+  {
+    let large = Repository.path("Fixtures/etcd-3.5-snapshot.db")
+    let desk = try Desk("for n in 1 2 3 4 5; do cp '\(large)' $n.db; done")
+    let equal = try desk.run("assay verify -w json [1-5].db")
+    #expect(equal.status == 0 && equal.output.ranges(of: "witness").count == 4, "\(equal)")
+    let other = try desk.run("cp backup.db 3.db && assay verify [1-5].db")
+    #expect(
+      other.status == 4 && other.output.contains("3.db and 5.db have different histories"),
+      "\(other)"
+    )
+  }
+
   @Test func `the printed command accepts a loss only if the report names one`() throws {
     for (damage, isLossy) in [
       (zeroMetaPages, false), ("truncate -s 20000 $(ls d/member/wal/*.wal | tail -n 1)", true),

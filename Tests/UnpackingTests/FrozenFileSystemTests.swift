@@ -45,7 +45,9 @@ struct FrozenFileSystemTests {
     member.pass(200)
     let view = FrozenFileSystem(IdleMember(files: files))
     let path = "data/member/wal/0000000000000000-0000000000000000.wal"
+    var runCount = 0
     let report = try view.repeatingAfterChange(progress: SilentProgress()) {
+      runCount += 1
       _ = try view.reading("data", progress: SilentProgress()) { try verify(view) }
       let (opened, written) = (try view.open(path), try files.openForWriting(path))
       // At startup, etcd truncates the segment after its last record and preallocates it again.
@@ -55,6 +57,7 @@ struct FrozenFileSystemTests {
       guard seen == 64 << 10 else { throw FileError.notFound(path: path) }
       return try verify(view)
     }
+    #expect(runCount == 2)
     #expect(report.findings.filter { $0.severity != .notice }.map(\.problem.name) == [])
   }
 

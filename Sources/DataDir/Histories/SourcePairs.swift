@@ -17,32 +17,42 @@ package struct SourcePairs: Sendable {
   private var pairs: [Pair] = []
   /// The place in `pairs` of the first pair with some paths.
   private var places: [[String]: Int] = [:]
+  /// The paths of the backups, if all are of one history; otherwise empty.
+  private let chainedPaths: Set<String>
 
-  /// Compares each pair of sources; nil if there are fewer than two.
+  /// Compares the sources; nil if there are fewer than two.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n*) in the rows and entries, for each pair of sources
+  /// - Complexity: O(*n*) in the rows and entries, for each of the ``ComparedPairs``
   package init?(_ sources: [SourceReader]) throws {
     guard sources.count > 1 else { return nil }
-    newestFirst = try sources.map { (path: $0.path, end: (try $0.revision(), try $0.lastIndex())) }
-      .ordered { $0.end > $1.end }.map(\.path)
+    let ends = try sources.map { (try $0.revision(), try $0.lastIndex()) }
+    let order = sources.indices.ordered { ends[$0] > ends[$1] }
+    newestFirst = order.map { sources[$0].path }
     blankPaths = Set(try sources.filter { try $0.isBlank() }.map(\.path))
-    for (position, later) in sources.enumerated() {
-      for earlier in sources[..<position] {
-        let paths = [earlier.path, later.path]
-        places[paths] = places[paths] ?? pairs.count
-        pairs.append(Pair(paths: paths, relation: try SourceRelation(earlier, later)))
-      }
+    let backups = order.filter { sources[$0].isSealed }
+    let isOneHistory = try zip(backups, backups.dropFirst()).allSatisfy {
+      try SourceRelation(sources[min($0, $1)], sources[max($0, $1)]).kind == .same
+    }
+    let chain = isOneHistory ? backups : []
+    chainedPaths = Set(chain.map { sources[$0].path })
+    for (earlier, later) in ComparedPairs.among(sources.count, chain: chain) {
+      let paths = [sources[earlier].path, sources[later].path]
+      places[paths] = places[paths] ?? pairs.count
+      pairs.append(
+        Pair(paths: paths, relation: try SourceRelation(sources[earlier], sources[later]))
+      )
     }
   }
 
-  private func relation(_ one: String, _ other: String) -> SourceRelation? {
-    (places[[one, other]] ?? places[[other, one]]).map { pairs[$0].relation }
+  private func kind(_ one: String, _ other: String) -> SourceRelation.Kind? {
+    if chainedPaths.isSuperset(of: [one, other]) { return .same }
+    return (places[[one, other]] ?? places[[other, one]]).map { pairs[$0].relation.kind }
   }
 
   /// Returns whether the sources at two paths have a conflict.
   package func conflict(_ one: String, _ other: String) -> Bool {
-    relation(one, other)?.isConflict == true
+    kind(one, other) == .conflict
   }
 
   /// Whether some two sources had one history, and went on differently.
@@ -58,7 +68,7 @@ package struct SourcePairs: Sendable {
     newestFirst.filter { paths.contains($0) && !blankPaths.contains($0) }.reduce(into: []) {
       ends,
       path in
-      if !ends.contains(where: { relation($0, path)?.kind == .same }) { ends.append(path) }
+      if !ends.contains(where: { kind($0, path) == .same }) { ends.append(path) }
     }
   }
 
@@ -77,7 +87,7 @@ package struct SourcePairs: Sendable {
     return unknown.isEmpty ? (conflicts.isEmpty ? ["one history"] : conflicts) : conflicts + [doubt]
   }
 
-  /// Writes the relation of every two sources as an object.
+  /// Writes the relation of each compared pair as an object.
   ///
   /// > Source: verify.md, "JSON form".
   package func write(to writer: inout JSONWriter) {

@@ -19,21 +19,24 @@ extension MemberComparer {
       state.report.addUnproven("the roles of \(member.path): they name keys, so no digest has them")
     }
     var found: [Int: [(other: Int, difference: BucketComparison.Difference)]] = [:]
-    for (count, one) in positions.enumerated() {
-      for other in positions[..<count] {
-        guard let differences = state.bucketDifferences(one, other) else {
-          state.report.addUnproven(
-            "that leases, users and members of \(state.paths([other, one])) are the same:"
-              + " no WAL has every entry between them"
-          )
-          continue
-        }
-        for difference in differences {
-          found[one, default: []].append((other, difference))
-          var reverse = difference
-          reverse.values.reverse()
-          found[other, default: []].append((one, reverse))
-        }
+    let backups = positions.indices.filter { state.members[positions[$0]].reader.isSealed }
+      .ordered {
+        state.members[positions[$0]].appliedIndex < state.members[positions[$1]].appliedIndex
+      }
+    for (earlier, later) in ComparedPairs.among(positions.count, chain: backups) {
+      let (one, other) = (positions[later], positions[earlier])
+      guard let differences = state.bucketDifferences(one, other) else {
+        state.report.addUnproven(
+          "that leases, users and members of \(state.paths([other, one])) are the same:"
+            + " no WAL has every entry between them"
+        )
+        continue
+      }
+      for difference in differences {
+        found[one, default: []].append((other, difference))
+        var reverse = difference
+        reverse.values.reverse()
+        found[other, default: []].append((one, reverse))
       }
     }
     state.reportBuckets(found)

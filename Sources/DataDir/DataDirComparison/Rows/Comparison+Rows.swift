@@ -21,7 +21,7 @@ extension MemberComparer {
       sides.append(RowSide(position: position, source: member.reader, revision: database.revision))
     }
     guard sides.count > 1 else { return }
-    let differences = try sides.differences()
+    let differences = try sides.areAllEqual() ? [] : sides.differences()
     let faultCount = state.faults.count
     for difference in differences { try state.setAsideSources(beforeRepairOf: difference, sides) }
     if state.faults.count > faultCount { return try compareRows(&state) }
@@ -91,6 +91,22 @@ extension MemberComparer {
 }
 
 extension [RowSide] {
+  /// Returns whether no two databases differ; backups are compared only with the next one.
+  ///
+  /// That is enough if each is compacted at least as far as the one before: it then has no old row
+  /// that its predecessor lacks.
+  fileprivate func areAllEqual() throws -> Bool {
+    let backups = indices.filter { self[$0].source.isSealed }.ordered {
+      (self[$0].revision, self[$0].compactRevision) < (self[$1].revision, self[$1].compactRevision)
+    }
+    let isChain = zip(backups, backups.dropFirst()).allSatisfy {
+      self[$0].compactRevision <= self[$1].compactRevision
+    }
+    return try ComparedPairs.among(count, chain: isChain ? backups : []).allSatisfy {
+      try self[$0].difference(from: self[$1]) == nil
+    }
+  }
+
   /// One difference for each database that differs from the reference, which is the one that equals
   /// the most others.
   ///

@@ -55,15 +55,22 @@ struct RowSide: Sendable {
 
   /// Returns the first row that differs after one revision, and up to another.
   private func rowDifference(_ other: RowSide, _ start: Int64, _ end: Int64) throws -> HashedRow? {
-    var both = try [self, other].map { side in
-      try side.source.rows().rows.lazy
-        .filter { $0.isReached && $0.sum.main > start && $0.sum.main <= end }.makeIterator()
+    let (own, theirs) = (try source.rows().rows, try other.source.rows().rows)
+    /// Returns the next row of the tree up to `end`, and moves past it.
+    func next(_ rows: [HashedRow], _ position: inout Int) -> HashedRow? {
+      while position < rows.count, rows[position].sum.main <= end {
+        position += 1
+        if rows[position - 1].isReached { return rows[position - 1] }
+      }
+      return nil
     }
+    var left = own.partitioningIndex { $0.sum.main > start }
+    var right = theirs.partitioningIndex { $0.sum.main > start }
     while true {
-      let (own, theirs) = (both[0].next(), both[1].next())
-      guard let own, let theirs else { return own ?? theirs }
-      guard own.isSame(as: theirs), own.sum.isOfRow(theirs.sum) else {
-        return own.revision <= theirs.revision ? own : theirs
+      let (one, two) = (next(own, &left), next(theirs, &right))
+      guard let one, let two else { return one ?? two }
+      guard one.isSame(as: two), one.sum.isOfRow(two.sum) else {
+        return one.revision <= two.revision ? one : two
       }
     }
   }
