@@ -187,6 +187,7 @@ struct PlanSearch {
     let others =
       input.isAlone && !isSettled ? input.sources.filter { !$0.relative.mayShareLog } : []
     for database in try candidates.databases(of: others) {
+      try checkAgainstLog(database)
       let needsTie = input.isOwnDatabaseUsable || least?.isExactToEnd == true
       try consider({ try $0.plan(with: database) }, needsTie: needsTie)
     }
