@@ -66,10 +66,11 @@ struct LinkClause {
   /// entries of its own, the member is tied to later rows only by one that a restored log has written.
   ///
   /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or
-  /// a revision bump. In a damaged database the index may be the backup's, and rules out neither.
+  /// a revision bump. A database that is older than a snapshot was put back, and may hide a restore.
   private var mayBeAbandoned: Bool {
     guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database,
-      let index = own.index, !own.isReadable || Int64(clamping: index) < own.revision - 1,
+      let index = own.index,
+      index < pool.own.snapshotIndex || Int64(clamping: index) < own.revision - 1,
       pool.history.rows.last?.sum.main ?? 0 > own.revision
     else { return false }
     let isTied = pool.sources.contains { source in
