@@ -178,7 +178,7 @@ struct LogContinuation {
     let log = try input.pool.log()
     var state = parts.wal?.hardState ?? HardState()
     let last = source.entries.last
-    let terms =
+    let terms: [UInt64] =
       related.logs.compactMap(\.report?.parts?.wal?.hardState?.term) + [
         last?.term ?? 0, start.term ?? 1,
       ]

@@ -63,8 +63,12 @@ package struct RepairGoal: Sendable {
       case .beforeDeletion(let key): ["--before-delete", BackendRow.argument(for: key)]
       }
     let urls = peerURLs.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
-    return (keptHistory.map { ["--keep", $0.rawValue] } ?? []) + (goesOnAlone ? ["--alone"] : [])
-      + (isConsistent ? ["--consistent"] : []) + point + (keepsRevision ? ["--no-bump"] : [])
-      + (urls.isEmpty ? [] : ["--peer-urls", urls.joined(separator: ",")])
+    var words: [String] = keptHistory.map { ["--keep", $0.rawValue] } ?? []
+    if goesOnAlone { words.append("--alone") }
+    if isConsistent { words.append("--consistent") }
+    words += point
+    if keepsRevision { words.append("--no-bump") }
+    if !urls.isEmpty { words += ["--peer-urls", urls.joined(separator: ",")] }
+    return words
   }
 }

@@ -104,8 +104,11 @@ struct SystemdUnit {
     let prefix = name.prefix { $0 != "@" }
     let instance = String(name.dropFirst(prefix.count))
     let dashes = prefix.indices.dropFirst().dropLast().filter { prefix[$0] == "-" }
-    return ([String(prefix)] + dashes.reversed().map { String(prefix[...$0]) }).flatMap { stem in
-      instance.isEmpty ? [stem] : [stem + instance, stem + "@"] + (stem == prefix ? [] : [stem])
+    let stems: [String] = [String(prefix)] + dashes.reversed().map { String(prefix[...$0]) }
+    guard !instance.isEmpty else { return stems }
+    return stems.flatMap { stem -> [String] in
+      let names = [stem + instance, stem + "@"]
+      return stem == prefix ? names : names + [stem]
     }
   }
 
