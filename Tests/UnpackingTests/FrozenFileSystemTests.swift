@@ -61,6 +61,23 @@ struct FrozenFileSystemTests {
     #expect(report.findings.filter { $0.severity != .notice }.map(\.problem.name) == [])
   }
 
+  @Test func `a WAL that has shrunk and still has its old time is read again, at its full size`()
+    throws
+  {
+    let files = InMemoryFileSystem()
+    try files.createDirectory("data")
+    let member = try LoneMember(in: files, "data") { $0.segmentByteCount = 64 << 10 }
+    try member.put("key", "value")
+    member.pass(200)
+    let starting = StartingMember(files)
+    let view = FrozenFileSystem(starting)
+    let byteCount = try view.reading("data", progress: SilentProgress()) {
+      try starting.truncateOnce()
+      return try view.status(StartingMember.segment).byteCount
+    }
+    #expect(byteCount == 64 << 10)
+  }
+
   @Test func `the same work makes errors appear if the files are read directly`() throws {
     let busy = try BusyMember(seed: 1, showsLocks: true)
     #expect((0..<10).contains { _ in (try? verify(busy))?.verdict ?? .errors == .errors })
@@ -161,6 +178,37 @@ private struct IdleMember: FileSystem {
 
   func status(_ path: String) throws(FileError) -> FileStatus { try files.status(path) }
   func details(_ path: String) throws(FileError) -> FileDetails? { try files.details(path) }
+  func list(_ path: String) throws(FileError) -> [DirectoryEntry] { try files.list(path) }
+  func open(_ path: String) throws(FileError) -> any ReadableFile { try files.open(path) }
+  func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }
+}
+
+/// A member whose server is slow to preallocate its WAL again; no modification time changes.
+///
+/// The tests read on one thread.
+private final class StartingMember: FileSystem, @unchecked Sendable {
+  static let segment = "data/member/wal/0000000000000000-0000000000000000.wal"
+  private let files: InMemoryFileSystem
+  /// How often the size of the segment was asked for since the truncation; nil before it.
+  private var askCount: Int?
+
+  init(_ files: InMemoryFileSystem) { self.files = files }
+
+  func truncateOnce() throws {
+    guard askCount == nil else { return }
+    try files.openForWriting(Self.segment).truncate(to: 32 << 10)
+    askCount = 0
+  }
+
+  func status(_ path: String) throws(FileError) -> FileStatus {
+    if path == Self.segment, let count = askCount {
+      askCount = count + 1
+      if count == 12 { try files.openForWriting(path).allocate(byteCount: 64 << 10) }
+    }
+    return try files.status(path)
+  }
+
+  func details(_ path: String) throws(FileError) -> FileDetails? { nil }
   func list(_ path: String) throws(FileError) -> [DirectoryEntry] { try files.list(path) }
   func open(_ path: String) throws(FileError) -> any ReadableFile { try files.open(path) }
   func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }

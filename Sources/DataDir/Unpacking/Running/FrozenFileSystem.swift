@@ -10,11 +10,19 @@ internal import SystemIO
 package final class FrozenFileSystem: Sendable {
   private typealias Components = [[UInt8]]
 
+  /// What changes when a file is written.
+  ///
+  /// During a truncation, ext4 shows the new size long before the new modification time.
+  private struct Stamp: Equatable {
+    let details: FileDetails?
+    let byteCount: Int
+  }
+
   private let base: any FileSystem
   /// The frozen files and folders, by their normalized paths.
   private let frozen = Mutex<(files: [Components: PinnedFile], folders: Set<Components>)>(([:], []))
-  /// The members that were read without freezing, with the inode and mtime of each file.
-  private let unfrozen = Mutex<[(layout: DataDirLayout, stamps: [String: FileDetails])]>([])
+  /// The members that were read without freezing, with the stamp of each file.
+  private let unfrozen = Mutex<[(layout: DataDirLayout, stamps: [String: Stamp])]>([])
 
   /// Creates the view, with nothing frozen.
   package init(_ base: any FileSystem) { self.base = base }
@@ -92,7 +100,7 @@ package final class FrozenFileSystem: Sendable {
       return try result.get()
     }
     try locked.get()
-    try freeze(layout, progress: progress)
+    try freeze(layout, changedSince: before, progress: progress)
     return try body()
   }
 
@@ -112,7 +120,9 @@ package final class FrozenFileSystem: Sendable {
         try !isFrozen($0.layout) && stamps(of: $0.layout) != $0.stamps
       }
       guard !changed.isEmpty else { return try result.get() }
-      for member in changed { try freeze(member.layout, progress: progress) }
+      for (layout, before) in changed {
+        try freeze(layout, changedSince: before, progress: progress)
+      }
     }
   }
 
@@ -163,12 +173,37 @@ package final class FrozenFileSystem: Sendable {
     return nil
   }
 
-  /// Returns identity and modification time of all files of a member.
-  private func stamps(of layout: DataDirLayout) throws(FileError) -> [String: FileDetails] {
-    var stamps: [String: FileDetails] = [:]
+  /// Freezes a member whose files have changed.
+  ///
+  /// At startup a server truncates its last segment and preallocates it again. A view from between
+  /// the two would show a truncated WAL, so this first waits for the old size, up to five seconds.
+  private func freeze(
+    _ layout: DataDirLayout,
+    changedSince before: [String: Stamp],
+    progress: any ProgressSink
+  ) throws {
+    let watch = Stopwatch()
+    while watch.seconds < 5,
+      try stamps(of: layout).contains(where: { path, now in
+        path.hasSuffix(".wal") && now.byteCount < before[path]?.byteCount ?? 0
+      })
+    {
+      SystemThread.sleep(milliseconds: 20)
+    }
+    try freeze(layout, progress: progress)
+  }
+
+  /// Returns the stamps of all files of a member, by path.
+  private func stamps(of layout: DataDirLayout) throws(FileError) -> [String: Stamp] {
+    var stamps: [String: Stamp] = [:]
     for part in layout.partPaths {
       for path in try PinnedFile.paths(in: part, on: base) ?? [] {
-        do throws(FileError) { stamps[path] = try base.details(path) } catch .notFound { continue }
+        do throws(FileError) {
+          let byteCount = try base.status(path).byteCount
+          stamps[path] = Stamp(details: try base.details(path), byteCount: byteCount)
+        } catch .notFound {
+          continue
+        }
       }
     }
     return stamps
