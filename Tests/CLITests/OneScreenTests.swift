@@ -34,7 +34,7 @@ struct OneScreenTests {
     )
   }
 
-  /// The WAL ends before the rows of the zeroed page, so no file has the keys that are lost.
+  /// Truncates the WAL and zeroes a page. The rows on that page are then in no file.
   private static let twoDamages =
     "truncate -s 1390000 d/member/wal/*.wal"
     + " && dd if=/dev/zero of=d/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"

@@ -183,13 +183,13 @@ private struct IdleMember: FileSystem {
   func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }
 }
 
-/// A member whose server is slow to preallocate its WAL again; no modification time changes.
+/// Simulates a server that truncates its WAL at startup, and preallocates it after a delay.
 ///
-/// The tests read on one thread.
+/// It reports no mtime. `@unchecked Sendable` is safe because the test is single-threaded.
 private final class StartingMember: FileSystem, @unchecked Sendable {
   static let segment = "data/member/wal/0000000000000000-0000000000000000.wal"
   private let files: InMemoryFileSystem
-  /// How often the size of the segment was asked for since the truncation; nil before it.
+  /// The number of `status` calls on the segment since it was truncated; nil until then.
   private var askCount: Int?
 
   init(_ files: InMemoryFileSystem) { self.files = files }

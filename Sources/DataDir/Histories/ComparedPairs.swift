@@ -1,9 +1,9 @@
-/// Chooses which sources are compared with each other.
+/// Selects the pairs of data directories and backups to compare.
 ///
-/// A folder may have thousands of backups. If each one agrees with the next, they all agree, so the
-/// other pairs of backups need no comparison.
+/// A folder may have thousands of backups. If each backup matches the next one, they all match,
+/// so the other pairs of backups can be skipped.
 package enum ComparedPairs {
-  /// Returns every two positions below `count`; of those in `chain`, only the neighbors.
+  /// Returns all pairs of indexes in `0..<count`, except non-adjacent pairs within `chain`.
   ///
   /// - Complexity: O(*n* log *n*) in the pairs that are returned
   package static func among(_ count: Int, chain: [Int]) -> [(earlier: Int, later: Int)] {

@@ -20,7 +20,7 @@ package struct SourcePairs: Sendable {
   /// The paths of the backups, if all are of one history; otherwise empty.
   private let chainedPaths: Set<String>
 
-  /// Compares the sources; nil if there are fewer than two.
+  /// Finds how the sources are related; returns nil for fewer than two sources.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and entries, for each of the ``ComparedPairs``

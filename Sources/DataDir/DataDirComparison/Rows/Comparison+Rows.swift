@@ -91,10 +91,10 @@ extension MemberComparer {
 }
 
 extension [RowSide] {
-  /// Returns whether no two databases differ; backups are compared only with the next one.
+  /// Returns whether all databases have the same rows. Each backup is compared with the next one.
   ///
-  /// That is enough if each is compacted at least as far as the one before: it then has no old row
-  /// that its predecessor lacks.
+  /// That is enough if their compact revisions never decrease. A later backup then has no old row
+  /// that an earlier one has already compacted.
   fileprivate func areAllEqual() throws -> Bool {
     let backups = indices.filter { self[$0].source.isSealed }.ordered {
       (self[$0].revision, self[$0].compactRevision) < (self[$1].revision, self[$1].compactRevision)

@@ -56,7 +56,7 @@ struct RowSide: Sendable {
   /// Returns the first row that differs after one revision, and up to another.
   private func rowDifference(_ other: RowSide, _ start: Int64, _ end: Int64) throws -> HashedRow? {
     let (own, theirs) = (try source.rows().rows, try other.source.rows().rows)
-    /// Returns the next row of the tree up to `end`, and moves past it.
+    /// Returns the next reachable row with a revision up to `end`, and advances `position`.
     func next(_ rows: [HashedRow], _ position: inout Int) -> HashedRow? {
       while position < rows.count, rows[position].sum.main <= end {
         position += 1

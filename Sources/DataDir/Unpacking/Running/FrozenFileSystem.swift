@@ -10,7 +10,7 @@ internal import SystemIO
 package final class FrozenFileSystem: Sendable {
   private typealias Components = [[UInt8]]
 
-  /// What changes when a file is written.
+  /// The size, inode and mtime of a file, used to detect that it was modified.
   ///
   /// During a truncation, ext4 shows the new size long before the new modification time.
   private struct Stamp: Equatable {
@@ -21,7 +21,7 @@ package final class FrozenFileSystem: Sendable {
   private let base: any FileSystem
   /// The frozen files and folders, by their normalized paths.
   private let frozen = Mutex<(files: [Components: PinnedFile], folders: Set<Components>)>(([:], []))
-  /// The members that were read without freezing, with the stamp of each file.
+  /// The members that were read in place, with the size and mtime of their files at that time.
   private let unfrozen = Mutex<[(layout: DataDirLayout, stamps: [String: Stamp])]>([])
 
   /// Creates the view, with nothing frozen.
@@ -173,7 +173,7 @@ package final class FrozenFileSystem: Sendable {
     return nil
   }
 
-  /// Freezes a member whose files have changed.
+  /// Freezes a member whose files were modified while they were being read.
   ///
   /// At startup a server truncates its last segment and preallocates it again. A view from between
   /// the two would show a truncated WAL, so this first waits for the old size, up to five seconds.
@@ -193,7 +193,7 @@ package final class FrozenFileSystem: Sendable {
     try freeze(layout, progress: progress)
   }
 
-  /// Returns the stamps of all files of a member, by path.
+  /// Returns the size, inode and mtime of each file of a member, by path.
   private func stamps(of layout: DataDirLayout) throws(FileError) -> [String: Stamp] {
     var stamps: [String: Stamp] = [:]
     for part in layout.partPaths {
