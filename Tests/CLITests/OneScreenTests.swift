@@ -34,7 +34,7 @@ struct OneScreenTests {
     )
   }
 
-  /// Truncates the WAL and zeroes a page. The rows on that page are then in no file.
+  /// Truncates the WAL and zeroes a page, so that no file has the rows of that page.
   private static let twoDamages =
     "truncate -s 1390000 d/member/wal/*.wal"
     + " && dd if=/dev/zero of=d/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"

@@ -91,7 +91,7 @@ extension MemberComparer {
 }
 
 extension [RowSide] {
-  /// Returns whether all databases have the same rows. Each backup is compared with the next one.
+  /// Returns whether all databases have the same rows, comparing each backup only with the next.
   ///
   /// That is enough if their compact revisions never decrease. A later backup then has no old row
   /// that an earlier one has already compacted.
