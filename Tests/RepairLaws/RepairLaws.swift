@@ -81,9 +81,10 @@ package enum RepairLaws {
       guard let outcome = try trial.repair() else {
         // So does a revision that is too high; such a member of several is replaced.
         let isMark = isIndex || trial.traces.lastRevision > cluster.ledger.revision
-        // No copy of a value outvotes another, so it takes the entry to tell which is right.
+        // No copy of a row outvotes another, so it takes the entry to tell which is right.
         let isDisputed =
-          kind == "key value" && !sources.isEmpty && !trial.oracle.beginsWithFirstWrite
+          ["key value", "key key"].contains(kind) && !sources.isEmpty
+          && !trial.oracle.beginsWithFirstWrite
         return try choices.hold(hasPeers && isMark || isDisputed, "refused")
       }
       if trial.oracle.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {

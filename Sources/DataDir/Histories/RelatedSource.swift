@@ -10,7 +10,7 @@ package struct RelatedSource: Sendable {
   package let source: SourceReader
   /// What it has in common with the first source, or with its rival.
   package private(set) var relation: SourceRelation
-  /// A source that is named before it and has a conflict with it; nil for none.
+  /// Another source that is kept and has a conflict with it; nil for none.
   package private(set) var rivalPath: String?
   /// Whether nothing shows that its indexes are those of another log, as they are before a restore.
   package private(set) var mayShareLog: Bool

@@ -9,7 +9,7 @@ package struct RelatedSources: Sendable {
   /// The source that is named first.
   package let own: SourceReader
   /// The others, in their order.
-  package private(set) var relatives: [RelatedSource] = []
+  package let relatives: [RelatedSource]
   private let cache = HistoryCache()
 
   /// Compares the first source with the others.
@@ -18,24 +18,26 @@ package struct RelatedSources: Sendable {
   /// - Complexity: O(*n*) in the rows and entries, for each of the others
   package init(_ own: SourceReader, _ others: [SourceReader]) throws {
     self.own = own
+    var found = try others.map { try RelatedSource($0, beside: own) }
     // Two branches of a fork both continue an older source, so each is held to the newest one, too.
+    // The branch that shares more revisions with the first source goes first, and so is kept.
+    let order = found.indices.ordered {
+      found[$0].relation.sharedRevision ?? 0 > found[$1].relation.sharedRevision ?? 0
+    }
     var newest: SourceReader?
-    for other in others {
-      var relative = try RelatedSource(other, beside: own)
-      if !relative.relation.isConflict, let rival = newest,
-        case let relation = try SourceRelation(rival, other),
+    for position in order where !found[position].relation.isConflict {
+      let other = others[position]
+      if let rival = newest, case let relation = try SourceRelation(rival, other),
         relation.isConflict, try relation.evidence.isOfEntries || rival.isSound() && other.isSound()
       {
-        relative.note(relation, with: rival)
-      }
-      relatives.append(relative)
-      guard !relative.relation.isConflict else { continue }
-      if try newest.map({
+        found[position].note(relation, with: rival)
+      } else if try newest.map({
         try ($0.revision(), $0.lastIndex()) < (other.revision(), other.lastIndex())
       }) ?? true {
         newest = other
       }
     }
+    relatives = found
   }
 
   /// The further sources without a conflict.

@@ -47,9 +47,7 @@ extension DatabaseFacts {
     let mayBeMixed = hasLostPage && report.parts?.wal.map(mayHideOldPage) == true
     isWhole = backend?.isWhole == true && !mayBeMixed && !damage.isDamaged && !damage.hasWrongRows
     hasLostWrites = damage.isMixed || damage.mayBeUnwritten
-    mayHaveOldLeaf =
-      damage.mayBeUnwritten && compaction.scheduled > 0
-      && report.parts?.wal.map(mayHideOldPage) == true
+    mayHaveOldLeaf = damage.mayBeUnwritten && report.parts?.wal.map(replaysCompaction) == false
     spans = damage.isMixed || mayBeMixed ? [] : found.shown
     neighbors = Self.joined(found.shown + found.spans.map(\.range))
     for bucket in EtcdBucket.allCases where bucket != .key {
@@ -102,6 +100,13 @@ extension DatabaseFacts {
   /// It ends before the database. Or it cannot be replayed, and a compaction explains any gap.
   private func mayHideOldPage(_ wal: WALReport) -> Bool {
     index ?? 0 > wal.lastValidIndex || compaction.scheduled > 0 && !wal.beginsWithoutDatabase
+  }
+
+  /// Whether a replay of a WAL checks all compacted rows; true if nothing was compacted.
+  private func replaysCompaction(_ wal: WALReport) -> Bool {
+    compaction.scheduled == 0
+      || wal.beginsWithoutDatabase
+        && wal.compactions.contains { $0.revision == compaction.scheduled }
   }
 
   /// Marks the pages as possibly from different commits, unless the WAL rules that out.

@@ -19,7 +19,11 @@ struct UnservedWrites {
       by: \.lease
     )
     .mapValues { $0.map(\.content.key) }
-    for write in sources.filter(result.isTrusted).compactMap(\.log).lazy.flatMap(\.writes)
+    // If the base may be from another history, its WAL's indexes cannot be compared with ours.
+    let comparable = sources.filter {
+      result.isTrusted($0) && ($0.isOwn || result.doubtedBases.isEmpty)
+    }
+    for write in comparable.compactMap(\.log).lazy.flatMap(\.writes)
     where isShown(write) {
       shownIndexes[write.content.key] = max(shownIndexes[write.content.key] ?? 0, write.index)
     }

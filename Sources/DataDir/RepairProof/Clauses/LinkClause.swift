@@ -68,6 +68,10 @@ struct LinkClause {
   /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or
   /// a revision bump. A database that is older than a snapshot was put back, and may hide a restore.
   private var mayBeAbandoned: Bool {
+    // A restore begins a new log, so no WAL from a bootstrap continues it.
+    if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) {
+      return true
+    }
     guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database,
       let index = own.index,
       index < pool.own.snapshotIndex || Int64(clamping: index) < own.revision - 1,
