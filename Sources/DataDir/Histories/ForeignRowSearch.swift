@@ -21,7 +21,7 @@ struct ForeignRowSearch {
   private let hasOldAlarm: Bool
   /// Whether entries that the WAL lacks may have turned auth on and off, which takes the user `root`.
   private let mayHaveHadAuth: Bool
-  /// Whether the tree has all its rows, and no page of another commit is known.
+  /// Whether the tree has all its rows and no stale page, and the WAL is not corrupt.
   private let isWhole: Bool
 
   /// Minimum number of mismatches; fewer may come from corruption or rejected requests.
@@ -57,7 +57,9 @@ struct ForeignRowSearch {
     hasOldAlarm =
       try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
       && !member.pairs(of: .alarm).pairs.isEmpty
-    (self.member, self.log, self.isWhole) = (member, log, isWhole)
+    // Corruption in the WAL can hide the entry that wrote a row, so one row proves nothing then.
+    let isLogCorrupt = member.report?.parts?.wal?.tail.isCorrupt == true
+    (self.member, self.log, self.isWhole) = (member, log, isWhole && !isLogCorrupt)
   }
 
   /// What the rows show without a replay.

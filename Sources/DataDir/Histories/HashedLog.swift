@@ -124,7 +124,7 @@ package struct HashedLog: Sendable {
           valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
           firstWrites.append(allWrites.count)
           all.append(take(entry, data, record.frameByteCount, into: &allWrites))
-        case .state:
+        case .state where !record.isInPlaceOfMetadata:
           let state = try HardState(decoding: bytes)
           // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
           guard state.term > 0 else { return leaveOut(entryCount: 1) }
@@ -142,7 +142,7 @@ package struct HashedLog: Sendable {
           // Every WAL begins with the record of an empty snapshot.
           isEmpty = snapshot.index == 0
         case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }
-        case .crc, .snapshot: break
+        case .crc, .snapshot, .state: break
         }
       } catch { leaveOut(entryCount: 1) }
     }

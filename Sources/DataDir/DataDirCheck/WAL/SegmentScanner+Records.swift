@@ -153,6 +153,7 @@ extension SegmentScanner {
   ///
   /// Of consecutive states that only raise the commit index, the last one is kept.
   mutating func takeState(_ data: RawSpan, _ record: DecodedRecord) {
+    if record.isInPlaceOfMetadata { return }
     let value: HardState
     do throws(ProtoError) {
       value = try HardState(decoding: data)
@@ -188,6 +189,7 @@ extension SegmentScanner {
 extension DecodedRecord {
   /// Whether it is the second record of its segment.
   ///
-  /// The type has no checksum, and the ids of the metadata would decode as the index of a snapshot.
+  /// The record type has no checksum. If it is damaged, the member id in the metadata would decode
+  /// as a snapshot index or a term.
   package var isInPlaceOfMetadata: Bool { offset == 16 }
 }

@@ -54,7 +54,8 @@ struct DissentClause {
   }
 
   private func isComparedInAllBuckets(after index: UInt64) -> Bool {
-    pool.own.database.map { $0.damagedBuckets.isEmpty && $0.index ?? 0 >= index } ?? false
+    guard let own = pool.own.database, let applied = own.index else { return false }
+    return own.damagedBuckets.isEmpty && applied >= index && history.moments[applied] != nil
   }
 
   /// A base beyond the end of the member's WAL must have the writes of that WAL.

@@ -70,6 +70,7 @@ struct LogSurveyor {
       }
       take(entry, at: place)
       takeVersion(from: data.extracting(entry.data ?? 0..<0), entry.type)
+    case .state where record.isInPlaceOfMetadata, .snapshot where record.isInPlaceOfMetadata: return
     case .state:
       let state = try HardState(decoding: data)
       self.state = state
