@@ -6,7 +6,7 @@ package protocol CheckFollower: AnyObject {
   func rowFacts(for layout: DataDirLayout) -> RowFacts
 
   /// Receives the parts with the database; returns whether it wants the entries of the log.
-  func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool
+  func begin(_ parts: DirectoryParts, contents: consuming RowContents?) -> Bool
 
   /// Receives the next entries; later records may still show that they do not count.
   func take(_ batch: EntryBatch)
@@ -22,6 +22,14 @@ package enum RowFacts: Sendable {
   case contents
 }
 
+/// The rows that a walk could read.
+package struct RowContents: Sendable {
+  /// The rows in revision order.
+  package var rows: [RowContent] = []
+  /// Whether their leaves have no finding.
+  package var isWhole = true
+}
+
 /// Lets a check keep the checksum of each row in its parts, and follows nothing else.
 package final class RowSumKeeper: CheckFollower {
   /// Creates the follower.
@@ -29,7 +37,7 @@ package final class RowSumKeeper: CheckFollower {
 
   package func rowFacts(for layout: DataDirLayout) -> RowFacts { .sums }
 
-  package func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool { false }
+  package func begin(_ parts: DirectoryParts, contents: consuming RowContents?) -> Bool { false }
 
   package func take(_ batch: EntryBatch) {}
 }

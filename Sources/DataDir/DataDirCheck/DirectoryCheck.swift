@@ -73,7 +73,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     report.add(try errorsOfReplacedDatabase(layout))
     let index = walk?.facts.consistentIndex
     parts.rowSums = walk?.rowSums ?? []
-    let isFollowed = walk != nil && follower?.begin(parts, contents: walk?.takeContents()) == true
+    let isFollowed =
+      walk != nil && follower?.begin(parts, contents: walk?.rowContents.take()) == true
     let wal = try checkLog(
       layout,
       consistentIndex: index,

@@ -36,7 +36,7 @@ package final class EarlyReplay: CheckFollower {
     return found.survey.reachesBack ? .sums : .contents
   }
 
-  package func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool {
+  package func begin(_ parts: DirectoryParts, contents: consuming RowContents?) -> Bool {
     guard var context, let stored = context.stored else { return false }
     if context.survey.reachesBack {
       context.verified = parts
@@ -48,7 +48,9 @@ package final class EarlyReplay: CheckFollower {
         return false
       }
     } else if let contents {
-      work = .origins(OriginSearch(RowOrigins(contents, isWhole: true), of: stored))
+      work = .origins(
+        OriginSearch(RowOrigins(contents.rows, isWhole: contents.isWhole), of: stored)
+      )
     }
     return work != nil
   }

@@ -214,22 +214,23 @@ extension BoltWalk {
     options.rowFacts = .none
     // Rows must decode in a whole tree. How they follow each other does not matter for that.
     options.comparesRows = false
+    options.stopsAtDamage = true
     var walk = BoltWalk(database, meta: other, options: options)
     try walk.run(runner, progress: SilentProgress())
     let place = Place(file: database.name, page: UInt64(1 - active))
-    let pages = "\(grouped(walk.reachedPageCount)) pages"
     guard walk.isWhole else {
       return Finding(
         .otherTreeDamaged,
         at: place,
-        observed: "transaction \(other.txid): \(pages) reached, with damage",
+        observed: "transaction \(other.txid): a damaged tree",
         expected: "an undamaged tree to go back to"
       )
     }
     return Finding(
       .otherTreeWhole,
       at: place,
-      observed: "transaction \(other.txid): \(pages) reached, all valid",
+      observed:
+        "transaction \(other.txid): \(grouped(walk.reachedPageCount)) pages reached, all valid",
       expected: "the same for transaction \(meta.txid)"
     )
   }

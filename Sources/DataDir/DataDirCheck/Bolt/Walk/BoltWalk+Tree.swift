@@ -25,7 +25,7 @@ struct BucketWalk {
   let path: String
   var audit: RowAudit?
   var rowSums: [RowSum] = []
-  var rowContents: [RowContent]?
+  var rowContents: RowContents?
   var isLevel = true
   var copiedByteCount = 0
   var lastKey: [UInt8] = []
@@ -69,7 +69,7 @@ extension BoltWalk {
 
   private func begin(_ bucket: PendingBucket) -> BucketWalk {
     var found = BucketWalk(path: bucket.path)
-    if wants(bucket).contains(.valueChecksums) { found.rowContents = [] }
+    if wants(bucket).contains(.valueChecksums), isWhole { found.rowContents = RowContents() }
     if wants(bucket).contains(.rows), options.comparesRows {
       found.audit = RowAudit(
         file: database.name,
@@ -137,6 +137,7 @@ extension BoltWalk {
   ) throws(FileError) -> BucketWalk {
     var found = begin(bucket)
     let scan = try scanBranches(bucket, isCareful: isCareful)
+    if !isWhole { found.rowContents = nil }
     let reader = LeafReader(
       database: database,
       reached: reached,
@@ -148,7 +149,7 @@ extension BoltWalk {
     try reader.readAll(scan.leaves, runner, progress) { leaves in
       if found.sum.pairCount == 0 { reserve(for: scan.leaves.count, like: leaves, in: &found) }
       take(leaves, into: &found)
-      return found.isLevel || isCareful
+      return (found.isLevel || isCareful) && (isWhole || !options.stopsAtDamage)
     }
     return found
   }
@@ -161,7 +162,7 @@ extension BoltWalk {
     }
     let rowCount = estimate(first.batch.rows.count)
     found.audit?.reserveCapacity(rowCount: rowCount, keyByteCount: estimate(first.batch.keys.count))
-    found.rowContents?.reserveLargeCapacity(rowCount)
+    found.rowContents?.rows.reserveLargeCapacity(rowCount)
     if options.rowFacts == .sums { found.rowSums.reserveLargeCapacity(rowCount) }
   }
 
@@ -186,10 +187,10 @@ extension BoltWalk {
     var batch = leaves.batch
     batch.segments = leaves.segments
     found.audit?.add(batch)
-    if !leaves.findings.isEmpty { found.rowContents = nil }
+    if !leaves.isSound { found.rowContents?.isWhole = false }
     for segment in batch.segments where options.rowFacts != .none {
       for row in batch.rows[segment.rows] {
-        found.rowContents?.append(RowContent(row))
+        found.rowContents?.rows.append(RowContent(row))
         guard options.rowFacts == .sums else { continue }
         found.rowSums.append(RowSum(row.at, crc: row.crc, byteCount: row.byteCount))
       }

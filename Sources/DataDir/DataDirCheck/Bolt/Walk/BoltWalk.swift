@@ -34,8 +34,8 @@ package struct BoltWalk {
   package internal(set) var rows: AuditedRows?
   /// Checksums of all rows in revision order, if requested.
   package internal(set) var rowSums: [RowSum] = []
-  /// Contents of all rows in revision order, if requested and if their leaves have no finding.
-  var rowContents: [RowContent]?
+  /// Contents of the rows, if requested and if no page on the way to their leaves is damaged.
+  var rowContents: RowContents?
   /// CRC-32C over names, keys and values of all top-level buckets, as `snapshot status` prints it.
   package internal(set) var statusHash: UInt32 = 0
   /// Number of pairs in all top-level buckets, which `snapshot status` of 3.5 prints as keys.
@@ -161,12 +161,6 @@ extension BoltWalk {
   /// The high-water mark: number of pages in the database.
   package var highWaterMark: UInt64 { meta.highWaterMark.rawValue }
 
-  /// Moves the row hashes out of the walk; nil if the database is damaged.
-  mutating func takeContents() -> [RowContent]? {
-    let contents = rowContents.take()
-    return isWhole ? contents : nil
-  }
-
   /// The number of pages and buckets in one line of text.
   package var summaryLine: String {
     "\(grouped(highWaterMark)) pages of \(database.pageByteCount) bytes,"
@@ -193,6 +187,8 @@ package struct WalkOptions: Sendable {
   package var copiedByteCountMax = 64 << 20
   /// Whether unreachable pages are searched for rows; needs `auditsRows`.
   package var searchesOrphans = false
+  /// Whether the leaves of a tree are left unread once there is damage.
+  var stopsAtDamage = false
 
   /// Creates the default options: only the structure is checked, and the other buckets are copied.
   package init() {}

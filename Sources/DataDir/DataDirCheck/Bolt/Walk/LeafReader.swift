@@ -9,8 +9,10 @@ internal import Findings
 /// A batch has a few hundred consecutive leaves of the tree. Most of them are close to each other
 /// in the file, too, so neighbors are read at once.
 struct LeafReader: Sendable {
-  /// Highest distance in pages between two leaves that are read at once.
-  private static let gapPageCountMax: UInt64 = 16
+  /// Highest number of pages that are read for a leaf before its header tells its length.
+  private static let leafPageCountMax: UInt64 = 8
+  /// Highest number of pages between two leaves that are read at once.
+  private static let gapPageCountMax: UInt64 = 2
   /// Highest number of bytes that are read at once.
   private static let runByteCountMax = 1 << 20
 
@@ -92,7 +94,7 @@ struct LeafReader: Sendable {
     while place < order.count {
       let end = runEnd(order, refs, from: place)
       let first = refs[order[place]].page
-      try fill(&run, page: first, pageCount: refs[order[end - 1]].page - first + 1)
+      try fill(&run, page: first, pageCount: likelyEnd(of: refs[order[end - 1]]) - first)
       for position in order[place..<end] {
         try scanPage(
           refs[position],
@@ -118,11 +120,17 @@ struct LeafReader: Sendable {
     var end = place + 1
     while end < order.count {
       let page = refs[order[end]].page
-      guard page - refs[order[end - 1]].page <= Self.gapPageCountMax, page - first < pageCountMax
-      else { break }
+      let reach = likelyEnd(of: refs[order[end - 1]]) + Self.gapPageCountMax
+      guard page <= reach, page - first < pageCountMax else { break }
       end += 1
     }
     return end
+  }
+
+  /// The page after a leaf, if its overflow goes up to the next page that is in use.
+  private func likelyEnd(of leaf: LeafRef) -> UInt64 {
+    let limit = min(Self.leafPageCountMax, reached.bound - leaf.page)
+    return leaf.page + reached.runLength(from: leaf.page, limit: limit)
   }
 
   private func fill(_ run: inout Run, page: UInt64, pageCount: UInt64) throws(FileError) {

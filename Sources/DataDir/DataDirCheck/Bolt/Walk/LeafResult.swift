@@ -51,4 +51,7 @@ struct LeafResult: Sendable {
   var isDamaged = false
   /// Last key of the last page in tree order; empty without keys.
   var lastKey: [UInt8] = []
+
+  /// Whether everything was read, and without a finding.
+  var isSound: Bool { !isDamaged && findings.isEmpty }
 }

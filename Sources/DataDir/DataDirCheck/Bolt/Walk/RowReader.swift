@@ -140,7 +140,7 @@ package struct RowReader {
     _ value: inout Value,
     _ body: (inout Value, ScannedRow, RawSpan) -> Void
   ) {
-    if leaves.isDamaged || !leaves.findings.isEmpty { isWhole = false }
+    if !leaves.isSound { isWhole = false }
     let keys = leaves.batch.keys.rawSpan
     for segment in leaves.segments {
       for place in segment.rows {
