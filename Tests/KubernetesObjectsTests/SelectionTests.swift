@@ -53,6 +53,16 @@ struct SelectionTests {
     #expect(catalog.prefix == Array(prefix.utf8))
   }
 
+  @Test func `a key is split at its slashes, whatever follows them`() {
+    let keys = ["/registry/clusterroles/\u{301}a", "/registry/roles/shop/\u{301}b"]
+    let broken = Array("/registry/roles/".utf8) + [0xFF] + Array("/c".utf8)
+    let catalog = ObjectCatalog(keys.map { Array($0.utf8) } + [broken]) { _ in [] }
+    #expect(
+      catalog.entries().map { [$0.key.path, $0.key.namespace, $0.key.name] }
+        == [["clusterroles", nil, "\u{301}a"], ["roles", "shop", "\u{301}b"]]
+    )
+  }
+
   @Test func `every object that the prefix hides is a stray, and no other key is`() throws {
     let keys = [
       "/a/namespaces/default", "/a/inner/secrets/shop/db", "/b/namespaces/default", "/b/text",

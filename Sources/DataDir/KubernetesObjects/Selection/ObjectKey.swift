@@ -15,17 +15,21 @@ package struct ObjectKey: Equatable, Sendable {
   ///   - key: The key.
   ///   - prefixByteCount: Length of the prefix, with the slash at its end.
   init?(parsing key: [UInt8], prefixByteCount: Int) {
-    guard key.count > prefixByteCount,
-      let text = String(validating: key[prefixByteCount...], as: UTF8.self)
-    else { return nil }
-    let parts = text.split(separator: "/", omittingEmptySubsequences: false)
+    func text(_ bytes: ArraySlice<UInt8>) -> String? { String(validating: bytes, as: UTF8.self) }
+    guard key.count > prefixByteCount else { return nil }
+    let parts = key[prefixByteCount...].split(separator: 0x2F, omittingEmptySubsequences: false)
     // Custom resources have their group before the plural, and services share a folder.
-    let hasLongPath = parts[0].contains(".") || (parts[0] == "services" && parts.count > 2)
+    let hasLongPath =
+      parts[0].contains(0x2E) || (parts[0].elementsEqual("services".utf8) && parts.count > 2)
     let names = parts.dropFirst(hasLongPath ? 2 : 1)
-    guard (1...2).contains(names.count), let last = names.last, !last.isEmpty else { return nil }
-    path = parts.prefix(hasLongPath ? 2 : 1).joined(separator: "/")
-    namespace = names.count == 2 ? names.first.map(String.init) : nil
-    name = String(last)
+    guard (1...2).contains(names.count), let first = names.first,
+      let path = text(key[prefixByteCount..<first.startIndex - 1]),
+      let name = names.last.flatMap(text), !name.isEmpty
+    else { return nil }
+    (self.path, self.name) = (path, name)
+    guard names.count == 2 else { return }
+    guard let namespace = text(first) else { return nil }
+    self.namespace = namespace
   }
 
   /// Returns kind, namespace and name of a key, such as `Secret shop/db`; nil for no object.
