@@ -129,8 +129,7 @@ private func writeText(
   _ write: ([UInt8]) throws -> Void
 ) throws {
   guard kind == "etcdctl" else {
-    for key in keys.keys { try write(line(try keys.pair(of: key))) }
-    return
+    return try keys.convertPairs(of: keys.keys, on: ThreadRunner(), line, consume: write)
   }
   var commands = PutCommands()
   try write(commands.head)

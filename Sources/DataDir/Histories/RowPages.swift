@@ -31,7 +31,7 @@ struct RowPages: Sendable {
   /// What `verify` has found.
   let damage: KnownDamage
   let runner: any WorkRunner
-  let progress: any ProgressSink
+  var progress: any ProgressSink
 
   /// Bytes of the pages that one thread hands to the other at a time.
   private static let batchByteCount = 128 << 10

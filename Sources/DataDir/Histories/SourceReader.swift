@@ -174,7 +174,11 @@ package final class SourceReader: Sendable {
   /// Returns the rows.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  package func rows() throws -> HashedRows {
+  package func rows() throws -> HashedRows { try rows(progress) }
+
+  private func rows(_ progress: any ProgressSink) throws -> HashedRows {
+    var pages = pages
+    pages?.progress = progress
     if let rows = knownRows.withLock({ $0 }) { return rows }
     let marks = (compactRevision, finishedCompactRevision)
     let found = try readings.rows(with: damage, leftOut) {
@@ -182,7 +186,7 @@ package final class SourceReader: Sendable {
         try HashedRows(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
           try log().writes
         }
-      } and: { [self] in
+      } and: { [self, pages] in
         // The rows of a damaged database are always compared with the entries.
         if pages != nil, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
       }
@@ -206,6 +210,11 @@ package final class SourceReader: Sendable {
   /// - Throws: The error of the work; `FileError` if the log cannot be read.
   package func readingLog<Value>(during work: () throws -> Value) throws -> Value {
     try runner.together(work) { [self] in _ = try log(SilentProgress()) }
+  }
+
+  /// Does the same with the rows and the entries.
+  package func readingRowsAndLog<Value>(during work: () throws -> Value) throws -> Value {
+    try runner.together(work) { [self] in _ = try readingLog { try rows(SilentProgress()) } }
   }
 
   private func log(_ progress: any ProgressSink) throws(FileError) -> HashedLog {

@@ -17,7 +17,8 @@ final class ObjectReader {
   let prefix: [UInt8]?
   /// The keys of which stderr has said that they are left out.
   private var named: Set<[UInt8]> = []
-  private let keys: EncryptionKeys?
+  /// The keys of `--encryption-config`; nil without that option.
+  let keys: EncryptionKeys?
   private let output: Output
 
   /// Loads the decryption keys from `--encryption-config`, if that option is given.

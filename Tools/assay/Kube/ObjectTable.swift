@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
+internal import EtcdMessages
 internal import KubernetesObjects
 internal import SchemaFormat
 internal import SystemIO
@@ -21,8 +22,14 @@ struct ObjectTable {
     var details: [String] = []
   }
 
-  /// Bytes of the values that are decoded together.
-  private static let batchByteCount = 8 << 20
+  /// What the table shows of a value.
+  private struct Content: Sendable {
+    var created: String?
+    var provider: String?
+    var details: [String] = []
+    /// Why it cannot be decrypted or decoded; nil if it can.
+    var fault: String?
+  }
 
   /// What `-o wide` adds, with the template of each column; those without any value are left out.
   private static let wideColumns = [
@@ -45,35 +52,28 @@ struct ObjectTable {
     isWide: Bool = false
   ) throws {
     let age = try ObjectAge(in: cluster.catalog) { cluster.keys.keys[$0].modified.main }
-    var (rows, rest) = ([Row](), entries[...])
-    while !rest.isEmpty {
-      var (batch, byteCount) = ([(key: [UInt8], plain: [UInt8]?, row: Row)](), 0)
-      while byteCount < Self.batchByteCount, let entry = rest.popFirst() {
-        let key = cluster.keys.keys[entry.position].bytes
-        let (stored, kind) = (try cluster.catalog.value(of: entry), cluster.catalog.kind(of: entry))
-        let plain = cluster.reader.plain(stored, of: key)
-        let value = plain ?? stored
-        let created = StoredObject.creationTimestamp(in: value.rawSpan)
-        let row = Row(
+    var rows: [Row] = []
+    let keys = entries.map { cluster.keys.keys[$0.position] }
+    try cluster.keys.convertPairs(of: keys, on: ThreadRunner()) {
+      [decrypter = cluster.reader.keys] pair in
+      Self.content(of: pair, decrypter, isWide: isWide, redaction)
+    } consume: { content in
+      let (entry, key) = (entries[rows.count], keys[rows.count].bytes)
+      let kind = cluster.catalog.kind(of: entry)
+      if let fault = content.fault { cluster.reader.fail(key, fault) }
+      rows.append(
+        Row(
           namespace: Self.shown(entry.key.namespace ?? "", redaction),
           // The names of custom resources come from keys, those of other kinds do not.
           kind: kind.isBuiltIn ? kind.fullName : Self.shown(kind.fullName, redaction),
           name: Self.shown(entry.key.name, redaction),
-          created: created,
-          age: age.text(since: created),
-          provider: StoredObject.provider(of: stored.rawSpan)
+          created: content.created,
+          age: age.text(since: content.created),
+          provider: content.provider,
+          isUnreadable: cluster.reader.hasFailed(key),
+          details: content.details
         )
-        // A list has the name of an object even if no key to decrypt it is at hand.
-        let isWanted = isWide || StoredObject.provider(of: value.rawSpan) == nil
-        batch.append((key, isWanted ? plain : nil, row))
-        byteCount += value.count + 256
-      }
-      let decoded = Self.decode(batch.map(\.plain), isWide: isWide, redaction)
-      for (var item, (details, fault)) in zip(batch, decoded) {
-        if let fault { cluster.reader.fail(item.key, fault) }
-        (item.row.details, item.row.isUnreadable) = (details, cluster.reader.hasFailed(item.key))
-        rows.append(item.row)
-      }
+      )
     }
     self.rows = rows
     moment = age.moment
@@ -84,24 +84,29 @@ struct ObjectTable {
     text.isEmpty ? "" : printable(redaction.value(Array(text.utf8)), limit: .max)
   }
 
-  /// Decodes values on all cores; returns the wide cells of each, and what is wrong with it.
-  private static func decode(_ values: [[UInt8]?], isWide: Bool, _ redaction: Redaction) -> [(
-    details: [String], fault: String?
-  )] {
-    var all: [(details: [String], fault: String?)] = []
-    ThreadRunner().inOrder((values.count + 63) / 64) { piece in
-      values[(64 * piece)...].prefix(64).map { value -> (details: [String], fault: String?) in
-        let (object, fault) = value.map(ObjectReader.decoded) ?? (nil, nil)
-        let details = wideColumns.prefix(isWide ? .max : 0).map { column in
-          shown(object.flatMap { column.template?.text(of: $0) } ?? "", redaction)
-        }
-        return (details, fault)
+  /// Decrypts and decodes a value; runs on any thread.
+  private static func content(
+    of pair: KeyValue,
+    _ keys: EncryptionKeys?,
+    isWide: Bool,
+    _ redaction: Redaction
+  ) -> Content {
+    var content = Content(provider: StoredObject.provider(of: pair.value.rawSpan))
+    var (plain, object) = (pair.value, JSONValue?.none)
+    do throws(EncryptionError) {
+      plain = try keys?.decrypt(pair.value, of: pair.key) ?? pair.value
+      // A list has the name of an object even if no key to decrypt it is at hand.
+      if isWide || StoredObject.provider(of: plain.rawSpan) == nil {
+        (object, content.fault) = ObjectReader.decoded(plain)
       }
-    } consume: {
-      all += $0
-      return true
+    } catch {
+      content.fault = error.message
     }
-    return all
+    content.created = StoredObject.creationTimestamp(in: plain.rawSpan)
+    content.details = wideColumns.prefix(isWide ? .max : 0).map { column in
+      shown(object.flatMap { column.template?.text(of: $0) } ?? "", redaction)
+    }
+    return content
   }
 
   /// Number of objects, revision and time in one line.

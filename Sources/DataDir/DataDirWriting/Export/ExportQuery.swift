@@ -1,6 +1,7 @@
 internal import DataDirReading
 internal import Environment
 package import EtcdMessages
+internal import Histories
 internal import ProofReading
 package import Replay
 
@@ -24,7 +25,9 @@ package struct ExportQuery {
   /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
   ///   the state cannot be read.
   package func run() throws -> ExportedKeys {
-    var keys = try best()
+    // The proof of a sound member will need its rows and entries.
+    let needsProof = moment == .end && history.damagedPaths.isEmpty
+    var keys = try needsProof ? history.sources[0].readingRowsAndLog(during: best) : best()
     // Other warnings say more than the proof; only that can say that there is none.
     if moment == .end, keys.damage.isEmpty,
       let doubt = try keys.proof(in: history).doubt(hasOnlyKeys: !needsAllBuckets)

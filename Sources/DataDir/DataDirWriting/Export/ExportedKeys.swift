@@ -15,6 +15,8 @@ package struct ExportedKeys {
     package var modified: Revision
     /// Place of that row in the database; nil for a replayed state.
     fileprivate var place: RowPlace?
+    /// Size of that row; 0 for a replayed state.
+    fileprivate var byteCount = 0
   }
 
   /// The current revision at that moment.
@@ -33,6 +35,8 @@ package struct ExportedKeys {
   package private(set) var uncertainEntries: ClosedRange<UInt64>?
   /// Whether they were chosen among all keys.
   var isPart = false
+  /// The database, if each key has a place in it; any thread can read from a copy of this.
+  private var rows: RowStream?
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 
@@ -62,13 +66,19 @@ package struct ExportedKeys {
     try rows.forEach(in: interval, upTo: asked, progress: progress) { row, value in
       guard isWanted(value.extracting(row.view.key)) else { return }
       let bytes = value.array(row.view.key)
-      found[bytes] =
-        row.at.isTombstone ? nil : Key(bytes: bytes, modified: row.at.revision, place: row.place)
+      let key = Key(
+        bytes: bytes,
+        modified: row.at.revision,
+        place: row.place,
+        byteCount: row.byteCount
+      )
+      found[bytes] = row.at.isTombstone ? nil : key
     }
     revision = asked ?? rows.currentRevision
     keys = found.values.sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
     (damage, lacksRows) = (rows.damage.map(\.line), !rows.damage.isEmpty)
     (index, databasePath) = (asked == nil ? rows.consistentIndex : nil, browser.path)
+    self.rows = rows
     read = { key in
       guard let place = key.place else { return nil }
       return try rows.keyValue(at: place)
@@ -118,6 +128,7 @@ package struct ExportedKeys {
   /// - Complexity: O(*n* log *n*) in the keys; values are read when they are asked for
   package var redacted: ExportedKeys {
     var copy = self
+    copy.rows = nil
     var originals: [[UInt8]: Key] = [:]
     copy.keys = keys.map { key in
       var redacted = key
@@ -139,9 +150,56 @@ package struct ExportedKeys {
   ///
   /// - Throws: `FileError` if its row cannot be read any more.
   package func pair(of key: Key) throws -> KeyValue {
-    if let pair = try read(key) { return pair }
+    try Self.require(try read(key), of: key)
+  }
+
+  /// Reads and converts some keys with their values on several threads.
+  ///
+  /// - Parameters:
+  ///   - keys: Some of ``keys``.
+  ///   - runner: Runs the conversions.
+  ///   - convert: Runs on any thread.
+  ///   - consume: Receives the results in the order of the keys, on the calling thread.
+  /// - Throws: What `consume` throws, or `FileError` if a row cannot be read any more.
+  package func convertPairs<Converted: Sendable>(
+    of keys: [Key],
+    on runner: some WorkRunner,
+    _ convert: @escaping @Sendable (KeyValue) -> Converted,
+    consume: (Converted) throws -> Void
+  ) throws {
+    guard let rows else { return try keys.forEach { try consume(convert(try pair(of: $0))) } }
+    let pieces = Self.pieces(of: keys)
+    var failure: (any Error)?
+    runner.inOrder(pieces.count) { piece in
+      var rows = rows
+      return keys[pieces[piece]].map { key in
+        Result {
+          convert(try Self.require(try key.place.flatMap { try rows.keyValue(at: $0) }, of: key))
+        }
+      }
+    } consume: { results in
+      do { for result in results { try consume(try result.get()) } } catch { failure = error }
+      return failure == nil
+    }
+    if let failure { throw failure }
+  }
+
+  /// Splits keys into ranges with about 256 kB of rows each, which bounds the memory of a thread.
+  private static func pieces(of keys: [Key]) -> [Range<Int>] {
+    var (pieces, first, byteCount) = ([Range<Int>](), 0, 0)
+    for position in keys.indices {
+      byteCount += keys[position].byteCount
+      guard byteCount >= 256 << 10 || position == keys.count - 1 else { continue }
+      pieces.append(first..<position + 1)
+      (first, byteCount) = (position + 1, 0)
+    }
+    return pieces
+  }
+
+  private static func require(_ pair: KeyValue?, of key: Key) throws(FileError) -> KeyValue {
+    if let pair { return pair }
     let name = printable(key.bytes, limit: 256)
-    throw FileError.failed(path: name, operation: "read", reason: "its row is gone")
+    throw .failed(path: name, operation: "read", reason: "its row is gone")
   }
 
   /// Returns the rows of all buckets but `key`.

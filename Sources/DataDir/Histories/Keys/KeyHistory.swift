@@ -80,14 +80,17 @@ package struct HistoryQuery: Sendable {
   ) throws -> KeyHistory {
     var history = KeyHistory()
     var leases: [[UInt8]: Int64] = [:]
-    try rows.forEach(progress: progress) { row, value in
-      let key = value.extracting(row.view.key)
-      guard interval.contains(key) else { return true }
-      let revision = KeyRevision(row, key.array())
-      history.revisions.append(revision)
-      leases[revision.key] = revision.lease == 0 ? nil : revision.lease
-      return true
+    func readRevisions() throws {
+      try rows.forEach(progress: progress) { row, value in
+        let key = value.extracting(row.view.key)
+        guard interval.contains(key) else { return true }
+        let revision = KeyRevision(row, key.array())
+        history.revisions.append(revision)
+        leases[revision.key] = revision.lease == 0 ? nil : revision.lease
+        return true
+      }
     }
+    try log?.reader.readingRowsAndLog(during: readRevisions) ?? readRevisions()
     history.currentRevision = rows.currentRevision
     history.compactRevision = rows.compactRevision
     history.consistentIndex = rows.consistentIndex
