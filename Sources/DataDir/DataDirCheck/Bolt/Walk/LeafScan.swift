@@ -48,6 +48,9 @@ struct LeafScan {
     do throws(BoltError) {
       count = try LeafPage.count(in: bytes)
     } catch {
+      // Start an empty run, or the next leaf would join the run of an unrelated leaf.
+      let empty = PageSum(firstRow: result.batch.rows.count, crc: 0)
+      append(empty, isContinued: false, hasRowChecksums: false)
       return damage(error)
     }
     checkCount(count, in: bytes)
