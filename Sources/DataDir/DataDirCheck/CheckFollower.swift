@@ -26,7 +26,7 @@ package enum RowFacts: Sendable {
 package struct RowContents: Sendable {
   /// The rows in revision order.
   package var rows: [RowContent] = []
-  /// Whether their leaves have no finding.
+  /// False if a leaf has a problem, so that rows may be missing.
   package var isWhole = true
 }
 

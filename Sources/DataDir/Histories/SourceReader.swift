@@ -212,7 +212,7 @@ package final class SourceReader: Sendable {
     try runner.together(work) { [self] in _ = try log(SilentProgress()) }
   }
 
-  /// Does the same with the rows and the entries.
+  /// Prefetches the rows and the WAL entries on other threads while `work` runs.
   package func readingRowsAndLog<Value>(during work: () throws -> Value) throws -> Value {
     try runner.together(work) { [self] in _ = try readingLog { try rows(SilentProgress()) } }
   }

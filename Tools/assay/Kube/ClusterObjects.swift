@@ -17,7 +17,7 @@ final class ObjectReader {
   let prefix: [UInt8]?
   /// The keys of which stderr has said that they are left out.
   private var named: Set<[UInt8]> = []
-  /// The keys of `--encryption-config`; nil without that option.
+  /// The decryption keys from `--encryption-config`; nil without that option.
   let keys: EncryptionKeys?
   private let output: Output
 

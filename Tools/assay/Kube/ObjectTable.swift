@@ -27,7 +27,7 @@ struct ObjectTable {
     var created: String?
     var provider: String?
     var details: [String] = []
-    /// Why it cannot be decrypted or decoded; nil if it can.
+    /// The error from decrypting or decoding; nil on success.
     var fault: String?
   }
 
@@ -95,7 +95,7 @@ struct ObjectTable {
     var (plain, object) = (pair.value, JSONValue?.none)
     do throws(EncryptionError) {
       plain = try keys?.decrypt(pair.value, of: pair.key) ?? pair.value
-      // A list has the name of an object even if no key to decrypt it is at hand.
+      // A plain list needs only the name, so an encrypted value is not an error there.
       if isWide || StoredObject.provider(of: plain.rawSpan) == nil {
         (object, content.fault) = ObjectReader.decoded(plain)
       }

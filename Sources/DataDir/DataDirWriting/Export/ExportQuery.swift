@@ -25,7 +25,7 @@ package struct ExportQuery {
   /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
   ///   the state cannot be read.
   package func run() throws -> ExportedKeys {
-    // The proof of a sound member will need its rows and entries.
+    // Without damage the proof below will run, so prefetch its rows and WAL entries.
     let needsProof = moment == .end && history.damagedPaths.isEmpty
     var keys = try needsProof ? history.sources[0].readingRowsAndLog(during: best) : best()
     // Other warnings say more than the proof; only that can say that there is none.

@@ -15,7 +15,7 @@ package struct ExportedKeys {
     package var modified: Revision
     /// Place of that row in the database; nil for a replayed state.
     fileprivate var place: RowPlace?
-    /// Size of that row; 0 for a replayed state.
+    /// Size of that row in bytes; 0 if `place` is nil.
     fileprivate var byteCount = 0
   }
 
@@ -35,7 +35,7 @@ package struct ExportedKeys {
   package private(set) var uncertainEntries: ClosedRange<UInt64>?
   /// Whether they were chosen among all keys.
   var isPart = false
-  /// The database, if each key has a place in it; any thread can read from a copy of this.
+  /// Reader for parallel reads, copied by each thread; nil if values must be read through `read`.
   private var rows: RowStream?
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
@@ -128,6 +128,7 @@ package struct ExportedKeys {
   /// - Complexity: O(*n* log *n*) in the keys; values are read when they are asked for
   package var redacted: ExportedKeys {
     var copy = self
+    // A direct read of the database would bypass the redaction.
     copy.rows = nil
     var originals: [[UInt8]: Key] = [:]
     copy.keys = keys.map { key in
@@ -153,7 +154,7 @@ package struct ExportedKeys {
     try Self.require(try read(key), of: key)
   }
 
-  /// Reads and converts some keys with their values on several threads.
+  /// Reads key-value pairs and converts each one, in parallel if they come from a database file.
   ///
   /// - Parameters:
   ///   - keys: Some of ``keys``.

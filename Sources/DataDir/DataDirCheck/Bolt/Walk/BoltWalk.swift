@@ -34,7 +34,7 @@ package struct BoltWalk {
   package internal(set) var rows: AuditedRows?
   /// Checksums of all rows in revision order, if requested.
   package internal(set) var rowSums: [RowSum] = []
-  /// Contents of the rows, if requested and if no page on the way to their leaves is damaged.
+  /// Hashes of the rows; nil if not requested, or if damage was found before their leaves were read.
   var rowContents: RowContents?
   /// CRC-32C over names, keys and values of all top-level buckets, as `snapshot status` prints it.
   package internal(set) var statusHash: UInt32 = 0
@@ -187,7 +187,7 @@ package struct WalkOptions: Sendable {
   package var copiedByteCountMax = 64 << 20
   /// Whether unreachable pages are searched for rows; needs `auditsRows`.
   package var searchesOrphans = false
-  /// Whether the leaves of a tree are left unread once there is damage.
+  /// Whether to stop reading leaves after the first damage.
   var stopsAtDamage = false
 
   /// Creates the default options: only the structure is checked, and the other buckets are copied.

@@ -9,9 +9,9 @@ internal import Findings
 /// A batch has a few hundred consecutive leaves of the tree. Most of them are close to each other
 /// in the file, too, so neighbors are read at once.
 struct LeafReader: Sendable {
-  /// Highest number of pages that are read for a leaf before its header tells its length.
+  /// Maximum number of pages to read ahead for one leaf, overflow pages included.
   private static let leafPageCountMax: UInt64 = 8
-  /// Highest number of pages between two leaves that are read at once.
+  /// Maximum gap, in pages, between two leaves that share one read call.
   private static let gapPageCountMax: UInt64 = 2
   /// Highest number of bytes that are read at once.
   private static let runByteCountMax = 1 << 20
@@ -127,7 +127,7 @@ struct LeafReader: Sendable {
     return end
   }
 
-  /// The page after a leaf, if its overflow goes up to the next page that is in use.
+  /// Estimates where a leaf ends, before its header is read: at the next page that is in use.
   private func likelyEnd(of leaf: LeafRef) -> UInt64 {
     let limit = min(Self.leafPageCountMax, reached.bound - leaf.page)
     return leaf.page + reached.runLength(from: leaf.page, limit: limit)

@@ -52,6 +52,6 @@ struct LeafResult: Sendable {
   /// Last key of the last page in tree order; empty without keys.
   var lastKey: [UInt8] = []
 
-  /// Whether everything was read, and without a finding.
+  /// Whether all leaves were readable and no problem was found.
   var isSound: Bool { !isDamaged && findings.isEmpty }
 }
