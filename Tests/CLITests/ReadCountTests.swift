@@ -31,15 +31,15 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
     Self(words: "verify backup.db", ratio: 0.95),
     Self(words: "snap status backup.db", ratio: 0.65),
     Self(words: "restore backup.db --data-dir new", ratio: 2),
-    // Both read the facts for their proof, and an export compares the database with the WAL.
+    // Both are proven, and an export compares the database with the WAL.
     // A backup is read back, and held to that proof.
-    Self(words: "backup d new.db", ratio: 7.6),
-    Self(words: "export d --output new.db", ratio: 8.25),
-    // The proof reads the entries, and replays them by itself.
-    Self(words: "verify d", damage: noDatabase, status: 4, ratio: 3.75),
-    Self(words: "repair d --output new", damage: noDatabase, status: 1, ratio: 6.15),
-    Self(words: "verify d", damage: zeroPage, status: 4, ratio: 4.85),
-    Self(words: "repair d --output new", damage: zeroPage, status: 1, ratio: 6.65),
+    Self(words: "backup d new.db", ratio: 5.7),
+    Self(words: "export d --output new.db", ratio: 6.65),
+    // The proof replays the entries by itself.
+    Self(words: "verify d", damage: noDatabase, status: 4, ratio: 2.3),
+    Self(words: "repair d --output new", damage: noDatabase, status: 1, ratio: 4.7),
+    Self(words: "verify d", damage: zeroPage, status: 4, ratio: 3.95),
+    Self(words: "repair d --output new", damage: zeroPage, status: 1, ratio: 5.8),
   ]
 }
 

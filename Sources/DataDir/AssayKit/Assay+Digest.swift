@@ -94,8 +94,10 @@ extension Assay {
     // A running member is verified and digested at the same moment.
     var assay = self
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
-    (assay.frozenFiles, assay.letsDigestsStand) = (view, false)
+    (assay.frozenFiles, assay.letsDigestsStand, assay.keepsFacts) = (view, false, true)
     var result = try assay.verify([path] + earlier, walDirectory: walDirectory)
+    let report = result.reports.first
+    result.dropFacts()
     // After a restore the member id may differ, and then `verify` does not compare the revisions.
     for file in earlier where result.failures.isEmpty && result.isSound {
       guard let last = try Digest(at: file, on: fileSystem)?.revision,
@@ -106,8 +108,7 @@ extension Assay {
           + "it and write a new one"
       )
     }
-    guard result.failures.isEmpty, result.isSound || despiteErrors,
-      let report = result.reports.first
+    guard result.failures.isEmpty, result.isSound || despiteErrors, let report
     else { return (result, nil) }
     guard report.parts?.backend != nil || despiteErrors && report.parts != nil else {
       throw AssayError(description: "\(shown(path)): it has no database")

@@ -161,6 +161,8 @@ extension Assay {
     for (position, path) in paths.enumerated() {
       beginRemoteCheck(path, walDirectory: log(of: position), replays: replays)
     }
+    let need: FactNeed =
+      keepsFacts || member.paths.count > 1 ? .always : replays ? .ifDamaged : .never
     var (replay, checkCount, found) = (
       FinishedReplay?.none, 0, [(given: String, report: TargetReport)]()
     )
@@ -172,7 +174,13 @@ extension Assay {
           ?? view.report(path, walDirectory: log, progress: progress) {
             // Drop the earlier replay: it uses much memory, and a running member has changed since.
             replay = nil
-            let found = try check(path, walDirectory: log, replays: replays, on: view)
+            let found = try check(
+              path,
+              walDirectory: log,
+              replays: replays,
+              keepingFacts: need,
+              on: view
+            )
             checkCount += 1
             if checkCount == 1, paths.count == 1 { replay = found.replay }
             return found.report

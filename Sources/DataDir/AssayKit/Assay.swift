@@ -24,6 +24,8 @@ public struct Assay: Sendable {
   package var frozenFiles: FrozenFileSystem?
   /// Whether the digest of another member is compared as that member.
   var letsDigestsStand = true
+  /// Whether the reports of `verify` keep the hashes of their rows and entries.
+  var keepsFacts = false
 
   /// Works on the disks of this machine.
   public init() { self.init(options: Options()) }
@@ -105,7 +107,7 @@ public struct Assay: Sendable {
         ["assay", "recover"] + paths + options.words + hostOptions(for: paths)
       )
       try choice.complete(&result)
-      for position in result.reports.indices { result.reports[position].readings = SharedSlot() }
+      if !keepsFacts { result.dropFacts() }
       return result.redacted(options.redacts ? .on : .off)
     }
   }
@@ -159,21 +161,18 @@ public struct Assay: Sendable {
     _ path: String,
     walDirectory: String?,
     replays: Bool,
+    keepingFacts need: FactNeed = .never,
     on view: (any FileSystem)? = nil
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let (files, runner) = (SectorSkippingFileSystem(view ?? fileSystem), ThreadRunner())
+    let (audit, verifier) = (
+      ReplayAudit(files, runner: runner, progress: progress),
+      Verifier(files, runner: runner, progress: progress)
+    )
     var (report, replay) =
       replays
-      ? try ReplayAudit(files, runner: runner, progress: progress).verify(
-        path,
-        walDirectory: walDirectory
-      )
-      : (
-        try Verifier(files, runner: runner, progress: progress).verify(
-          path,
-          walDirectory: walDirectory
-        ), nil
-      )
+      ? try audit.verify(path, walDirectory: walDirectory, keepingFacts: need)
+      : (try verifier.verify(path, walDirectory: walDirectory, keepingFacts: need), nil)
     report.addUnreadableSectors(of: files)
     report.addDataSetAside(on: files)
     report.addUnfinishedExchange(on: files)
@@ -191,5 +190,12 @@ public struct Assay: Sendable {
     guard fileSystem.isUnpacked(path) else { return nil }
     let purpose = Purpose.recoverOriginal(how: "unpack it; verify the result for further steps")
     return fileSystem.unpackingCommand(for: path).map { [RecoveryStep($0, purpose)] } ?? []
+  }
+}
+
+extension Verification {
+  /// Frees the hashes of all rows and entries.
+  mutating func dropFacts() {
+    for position in reports.indices { reports[position].readings = SharedSlot() }
   }
 }

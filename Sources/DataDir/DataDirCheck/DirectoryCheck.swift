@@ -4,6 +4,7 @@ internal import DataDirReading
 package import Environment
 internal import Findings
 internal import SnapFormat
+internal import WALFormat
 
 /// Checks all parts of a data directory, and whether they fit together.
 ///
@@ -14,6 +15,8 @@ package struct DirectoryCheck<Runner: WorkRunner> {
   let fileSystem: any FileSystem
   let runner: Runner
   let progress: any ProgressSink
+  /// Keeps facts of the files for whoever goes on with the report; nil for none.
+  package var keeper: (any FactKeeper)?
 
   /// Prepares a check.
   ///
@@ -67,9 +70,11 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     var report = TargetReport(path: layout.path, kind: layout.kind)
     var absent = AbsentParts()
     var parts = DirectoryParts(layout: layout)
-    let kept = follower?.rowFacts(for: layout) ?? .none
+    var options = WalkOptions.all
+    options.rowFacts = follower?.rowFacts(for: layout) ?? .none
+    options.keeper = keeper.flatMap { $0.needsHealthyFiles || isLogShort(layout) ? $0 : nil }
     var roots: [RootMarks] = []
-    var walk = try checkDatabase(layout, keeping: kept, &report, &absent, &parts.database, &roots)
+    var walk = try checkDatabase(layout, options, &report, &absent, &parts.database, &roots)
     report.add(try errorsOfReplacedDatabase(layout))
     let index = walk?.facts.consistentIndex
     parts.rowSums = walk?.rowSums ?? []
@@ -79,6 +84,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       layout,
       consistentIndex: index,
       follower: isFollowed ? follower : nil,
+      keeper: walk?.isWhole == true ? options.keeper : keeper,
       &report,
       &absent
     )
@@ -102,9 +108,20 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     return report
   }
 
+  /// Whether the size of the last segment suggests that the WAL is truncated.
+  private func isLogShort(_ layout: DataDirLayout) -> Bool {
+    // The check of the WAL reports a folder that cannot be listed.
+    guard let path = layout.wal?.path,
+      case .success(let log) = Result(catching: {
+        try WALDirectory(fileSystem: fileSystem, path: path)
+      })
+    else { return false }
+    return log.segments.last?.byteCount ?? 0 < SegmentEncoder.segmentByteCount
+  }
+
   private func checkDatabase(
     _ layout: DataDirLayout,
-    keeping kept: RowFacts,
+    _ options: WalkOptions,
     _ report: inout TargetReport,
     _ absent: inout AbsentParts,
     _ state: inout DirectoryParts.Database,
@@ -134,8 +151,6 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       report.summaries.append((.snap, audit.summaryLine))
       report.covered.readByteCount += database.byteCount - audit.databaseByteCount
     }
-    var options = WalkOptions.all
-    options.rowFacts = kept
     guard var walk = BoltWalk(database, options: options) else {
       state = database.openingFailure.map { .unreadable($0) } ?? .empty
       report.add(database.metaFindings())
@@ -145,7 +160,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     progress.begin("db", totalByteCount: database.byteCount)
     try walk.run(runner, progress: progress)
     report.covered.readByteCount += walk.readByteCount
-    roots = try walk.rootsOfDamagedFile(runner)
+    roots = try walk.rootsOfDamagedFile(runner, options.keeper == nil ? keeper : nil)
     report.add([try walk.checkOtherMeta(runner)].compactMap { $0 })
     state = .read(walk.facts)
     return walk
@@ -165,11 +180,12 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     _ layout: DataDirLayout,
     consistentIndex: UInt64?,
     follower: (any CheckFollower)?,
+    keeper: (any FactKeeper)?,
     _ report: inout TargetReport,
     _ absent: inout AbsentParts
   ) throws(FileError) -> WALReport? {
     guard let part = layout.wal else { return nil }
-    let scan: WALScan
+    var scan: WALScan
     do throws(FileError) {
       scan = try WALScan(
         fileSystem: fileSystem,
@@ -181,6 +197,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       absent.log = part.name
       return nil
     }
+    scan.keeper = keeper
     let wal = try scan.run(runner: runner, follower: follower, progress: progress)
     let foreign = try findings(aboutSegmentsOf: wal, at: part)
     let files = foreign.map(\.place.file)

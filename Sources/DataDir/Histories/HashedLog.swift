@@ -89,76 +89,16 @@ package struct HashedLog: Sendable {
   package init(_ walk: WALWalk?, checked: WALReport? = nil, progress: any ProgressSink)
     throws(FileError)
   {
-    var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
-    var (all, firstWrites, allWrites) = ([HashedEntry](), [Int](), [HashedWrite]())
-    let (unusable, skipped) = (Set(checked?.unusableIndexes ?? []), checked?.skippedIndexes)
-    var (holes, isAfterDamage) = (HoleTracker(), false)
-    func passHole() {
-      valid.takeDamage()
-      if let last = all.last { noteDamage(after: last, commit: commit) }
-    }
-    func read(_ step: DecoderStep, _ window: RawSpan) {
-      if holes.take(step, after: valid.writtenIndex ?? 0) { passHole() }
-      if case .damage = step { isAfterDamage = true }
-      guard case .record(let record) = step else { return }
-      let bytes = window.extracting(record.data ?? 0..<0)
-      if record.kind != .snapshot { isEmpty = false }
-      func leaveOut(entryCount: Int) {
-        holes.leaveOut(record, entryCount: entryCount, after: valid.writtenIndex ?? 0)
-        if entryCount > 0 { passHole() }
-      }
-      do throws(ProtoError) {
-        switch record.kind {
-        case .entry:
-          let entry = try EntryView(decoding: bytes)
-          let data = bytes.extracting(entry.data ?? 0..<0)
-          if skipped?.contains(entry.index) == true { return skip(entry, data, record, &valid) }
-          guard entry.isProven(by: record), !unusable.contains(entry.index) else {
-            return leaveOut(entryCount: entry.isHardState(in: record) ? 0 : 1)
-          }
-          if isAfterDamage, entry.index <= commit { valid.takeDamage() }
-          isAfterDamage = false
-          let isOld = entry.index <= valid.writtenIndex ?? 0 && entry.term <= all.last?.term ?? 0
-          holes.takeEntry(record, isRepeated: isOld, after: valid.writtenIndex ?? 0)
-          let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
-          valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
-          firstWrites.append(allWrites.count)
-          all.append(take(entry, data, record.frameByteCount, into: &allWrites))
-        case .state where !record.isInPlaceOfMetadata:
-          let state = try HardState(decoding: bytes)
-          // No hard state has term 0, but an entry reads as one if the type of its record is damaged.
-          guard state.term > 0 else { return leaveOut(entryCount: 1) }
-          if record.crcState == .verified, state.term >= lastTerm { holes.takeHardState() }
-          if record.crcState == .verified { origin.take(state) }
-          (commit, lastTerm) = (max(commit, state.commit), max(lastTerm, state.term))
-          valid.take(commit: commit)
-          if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }
-        case .snapshot where !record.isInPlaceOfMetadata:
-          let snapshot = try WALSnapshot(decoding: bytes)
-          valid.take(snapshot: snapshot.index, term: snapshot.term)
-          origin.take(snapshot)
-          if isEmpty { repairIndex = snapshot.index }
-          if isEmpty { isCopied = snapshot.confState?.voters.count == 1 }
-          // Every WAL begins with the record of an empty snapshot.
-          isEmpty = snapshot.index == 0
-        case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }
-        case .crc, .snapshot, .state: break
-        }
-      } catch { leaveOut(entryCount: 1) }
-    }
+    var hasher = LogHasher(walk, checked: checked)
     _ = try walk?.forEach(progress: progress) { segment, step, window in
-      if let record = walk?.untestedRecord(at: step, window, in: segment) { keep(record, holes) }
-      read(step, window)
+      hasher.take(step, window, in: segment)
       return true
     }
-    firstWrites.append(allWrites.count)
-    lastHoles = holes.finish(after: valid.writtenIndex ?? 0)
-    keep(valid, of: all, allWrites, firstWrites)
-    noteCommit(commit, after: valid.baseIndex)
+    self = hasher.finish()
   }
 
   /// Keeps the entries that count, of all that were read.
-  private mutating func keep(
+  mutating func keep(
     _ valid: ValidEntries,
     of all: [HashedEntry],
     _ allWrites: [HashedWrite],
@@ -183,7 +123,7 @@ package struct HashedLog: Sendable {
   }
 
   /// Keeps a put, a deletion or a transaction, which another WAL may prove.
-  private mutating func keep(_ record: WALWalk.UntestedRecord, _ holes: HoleTracker) {
+  mutating func keep(_ record: WALWalk.UntestedRecord, _ holes: HoleTracker) {
     let (bytes, crc, starts) = (record.bytes, record.crc, holes.chainStarts)
     guard !starts.isEmpty,
       case .success(let entry) = Result(catching: { try EntryView(decoding: bytes.rawSpan) }),
@@ -198,7 +138,7 @@ package struct HashedLog: Sendable {
     }
   }
 
-  private mutating func skip(
+  mutating func skip(
     _ entry: EntryView,
     _ data: RawSpan,
     _ record: DecodedRecord,
@@ -210,14 +150,14 @@ package struct HashedLog: Sendable {
     valid.takeDamage()
   }
 
-  private mutating func noteDamage(after last: HashedEntry, commit: UInt64) {
+  mutating func noteDamage(after last: HashedEntry, commit: UInt64) {
     guard last.index > commit, last.index < .max,
       beforeDamage.last?.indexes.upperBound != last.index + 1
     else { return }
     beforeDamage.append((commit + 1..<last.index + 1, last.term))
   }
 
-  private mutating func noteCommit(_ commit: UInt64, after base: UInt64) {
+  mutating func noteCommit(_ commit: UInt64, after base: UInt64) {
     let first = min(base, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
     // A leader never replaces its own entries, so a commit of its term commits those before a gap.
@@ -264,7 +204,7 @@ package struct HashedLog: Sendable {
     authChanges = authChanges.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
   }
 
-  private mutating func take(
+  mutating func take(
     _ entry: EntryView,
     _ data: RawSpan,
     _ frameByteCount: Int,

@@ -19,6 +19,17 @@ final class KnownReadings: Sendable {
   private let log = Mutex<(leftOut: LeftOut, log: HashedLog)?>(nil)
   private let rows = Mutex<(leftOut: LeftOut, damage: KnownDamage, rows: HashedRows)?>(nil)
 
+  private let leaves: Mutex<HashedLeaves?>
+
+  /// Begins with what the check has handed on.
+  init(leaves: HashedLeaves? = nil, log: HashedLog? = nil) {
+    self.leaves = Mutex(leaves)
+    self.log.withLock { $0 = log.map { (LeftOut(nil), $0) } }
+  }
+
+  /// Returns the leaves that the check has hashed, to the first caller.
+  func takeLeaves() -> HashedLeaves? { leaves.withLock { $0.take() } }
+
   /// Returns the entries, and reads them unless they are known.
   func log<Failure>(without leftOut: LeftOut, reading read: () throws(Failure) -> HashedLog)
     throws(Failure) -> HashedLog

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import ProtoWire
@@ -18,8 +19,9 @@ internal import SchemaFormat
 struct LeafCheck {
   /// Position of the last item; nil if bytes follow it, so that the count may be wrong.
   private(set) var lastItem: Int?
-  private var pageByteCount = Int.max
-  private var blockByteCount = Int.max
+  private let pageByteCount: Int
+  /// The size of the pieces of a page that reach the disk each by itself.
+  private var blockByteCount: Int { pageByteCount == .max ? .max : min(pageByteCount, 4_096) }
   /// Pages, counted from the first one of the leaf, with an item that is no row.
   private var spoiled: Set<Int> = []
   /// The offsets of the items that do not end where the next one begins.
@@ -27,15 +29,16 @@ struct LeafCheck {
   /// Blocks, counted in the same way, that are known to belong to the leaf.
   private var confirmed: Set<Int> = [0]
 
-  /// Describes a leaf that was not checked.
-  init() {}
+  private static let sectorByteCount = 512
+
+  /// Describes a leaf that is not checked.
+  init(pageByteCount: Int) { self.pageByteCount = pageByteCount }
 
   /// Checks a leaf.
   ///
   /// - Complexity: O(*n*) in its items
   init(_ page: BoltPage, pageByteCount size: Int) {
     pageByteCount = page.isInline ? .max : size
-    blockByteCount = page.isInline ? .max : Self.blockByteCount(pageByteCount: size)
     let elements = Self.elements(of: page)
     for element in elements {
       guard let element else {
@@ -71,7 +74,7 @@ struct LeafCheck {
   }
 
   /// Whether an item has a wrong size, or lies in a page that is known to be damaged.
-  func isSpoiled(_ element: LeafElement) -> Bool {
+  private func isSpoiled(_ element: LeafElement) -> Bool {
     !spoiled.isEmpty && pages(of: element).contains(where: spoiled.contains)
       || !resized.isEmpty && resized.contains(element.key.lowerBound)
   }
@@ -81,8 +84,34 @@ struct LeafCheck {
     blocks(of: element).allSatisfy(confirmed.contains)
   }
 
-  /// Returns the size of the pieces of a page that reach the disk each by itself.
-  static func blockByteCount(pageByteCount: Int) -> Int { min(pageByteCount, 4_096) }
+  /// Hashes the row of an item; in a damaged file, its value is searched for signs of that.
+  func row(_ element: LeafElement, in page: BoltPage, isDamaged: Bool) -> (HashedRow, KeyValueView)?
+  {
+    guard let (at, view) = Self.parse(element, in: page) else { return nil }
+    var row = HashedRow(at, view, in: page.bytes.rawSpan.extracting(element.value))
+    let start = element.value.lowerBound
+    row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
+    row.overflows = !page.isInline && element.value.upperBound > blockByteCount
+    row.isTouched =
+      isSpoiled(element)
+      || isDamaged
+        && isOverwritten(start + view.value.lowerBound..<start + view.value.upperBound, in: page)
+    return (row, view)
+  }
+
+  /// Whether a value has a sector of zeros, or the header of a page that was there before.
+  ///
+  /// A single zero is the ordinary end of many values.
+  private func isOverwritten(_ value: Range<Int>, in page: BoltPage) -> Bool {
+    let (bytes, step) = (page.bytes, Self.sectorByteCount)
+    let first = (value.lowerBound + step - 1) / step * step
+    return stride(from: first, to: value.upperBound - 1, by: step).contains { sector in
+      if bytes.rawSpan.isZero(sector..<min(sector + step, value.upperBound)) { return true }
+      guard sector % pageByteCount == 0, !page.isInline else { return false }
+      let header = PageHeader(ifValid: bytes.rawSpan.extracting(sector..<bytes.count))
+      return header?.id.rawValue == page.id.rawValue + UInt64(sector / pageByteCount)
+    }
+  }
 
   private func pages(of element: LeafElement) -> ClosedRange<Int> {
     pieces(of: element, byteCount: pageByteCount)
@@ -112,7 +141,9 @@ struct LeafCheck {
   }
 
   /// Decodes a row; nil if its bytes break the format, or its page belongs elsewhere.
-  static func parse(_ element: LeafElement, in page: BoltPage) -> (RevisionKey, KeyValueView)? {
+  private static func parse(_ element: LeafElement, in page: BoltPage) -> (
+    RevisionKey, KeyValueView
+  )? {
     guard !element.isBucket, page.isInline || page.header.id == page.id else { return nil }
     do {
       let at = try RevisionKey(parsing: page.bytes.rawSpan.extracting(element.key))

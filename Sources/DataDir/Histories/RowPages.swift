@@ -18,7 +18,7 @@ struct RowPages: Sendable {
     /// Whether it is the last one.
     var isLast = false
     /// Whether it directly follows the previous row, with no damage in between.
-    var follows: Bool
+    var follows = false
   }
 
   /// Receives a row, or nil at the end of the tree; its place, its fields and its encoded value.
@@ -32,10 +32,11 @@ struct RowPages: Sendable {
   let damage: KnownDamage
   let runner: any WorkRunner
   var progress: any ProgressSink
+  /// Leaves that are not read again; a body gets their rows without fields and values.
+  var known: HashedLeaves?
 
   /// Bytes of the pages that one thread hands to the other at a time.
   private static let batchByteCount = 128 << 10
-  private static let sectorByteCount = 512
   /// Largest leaf that is read in free pages; a row of etcd has 1.5 MB unless a flag allows more.
   private static let leafByteCountMax = 64 << 20
 
@@ -49,13 +50,20 @@ struct RowPages: Sendable {
     let bound = allPages.upperBound
     var leaves = PageSet(bound: bound)
     var follows = !damage.hidesEnds || damage.isRootLost
-    var (separators, leaf) = (Separators(), LeafCheck())
-    let isThere = try walkAhead(.key) { event in
+    var (separators, leaf) = (Separators(), LeafCheck(pageByteCount: file.pageByteCount))
+    let isDoubted = damage.isDamaged || damage.isUnknown || damage.mayBeUnwritten
+    func take(_ row: HashedRow, _ place: Place, _ view: KeyValueView, _ value: RawSpan) {
+      var (row, place) = (row, place)
+      (row.isRefuted, place.follows) = (damage.revisions.contains(row.revision), follows)
+      body(row, place, view, value)
+      follows = true
+    }
+    let isThere = try walkRows { event in
       switch event {
       case .damage(let found): follows = follows && found.isMended
       case .page(let page, let depth):
         progress.advance(byteCount: page.bytes.count)
-        guard damage.isDamaged || damage.isUnknown || damage.mayBeUnwritten else { return }
+        guard isDoubted else { return }
         separators.take(page, depth: depth)
         if separators.isMisplaced { follows = false }
         guard page.header.flags == .leaf, !separators.isMisplaced else { return }
@@ -63,26 +71,33 @@ struct RowPages: Sendable {
         if page.id.rawValue < bound, !page.isInline { _ = leaves.insert(page.id.rawValue) }
       case .item(let page, let item, let element):
         guard !separators.isMisplaced else { return }
-        guard case (var row, let view)? = read(element, in: page, leaf) else {
+        guard let (row, view) = read(element, in: page, leaf) else {
           follows = follows && damage.hasStrays
           return
         }
-        row.isRefuted = damage.revisions.contains(row.revision)
         let number = page.isInline ? nil : page.id.rawValue
-        let place = Place(
-          page: number,
-          isFirst: item == 0,
-          isLast: item == leaf.lastItem,
-          follows: follows
-        )
-        body(row, place, view, page.bytes.rawSpan.extracting(element.value))
-        follows = true
+        let place = Place(page: number, isFirst: item == 0, isLast: item == leaf.lastItem)
+        take(row, place, view, page.bytes.rawSpan.extracting(element.value))
       }
+    } known: { found, depth in
+      progress.advance(byteCount: found.pages.count * file.pageByteCount)
+      if isDoubted { separators.take(found, depth: depth) }
+      guard !separators.isMisplaced else { return follows = false }
+      for page in found.pages { _ = leaves.insert(page) }
+      forEachRow(of: found) { take($0, $1, KeyValueView(), RawSpan()) }
     }
     let isEndShown = follows && isThere && !damage.hidesEnds && !damage.isRootLost
     body(nil, Place(follows: isEndShown), KeyValueView(), RawSpan())
     guard damage.isDamaged || !isThere else { return [:] }
     return try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
+  }
+
+  private func forEachRow(of leaf: HashedLeaves.Leaf, _ body: (HashedRow, Place) -> Void) {
+    for (position, item) in leaf.items.enumerated() {
+      var place = Place(page: leaf.pages.lowerBound, follows: position > 0)
+      (place.isFirst, place.isLast) = (position == 0, position == leaf.items.count - 1)
+      body(trusted(item), place)
+    }
   }
 
   /// Returns the rows on some pages, as if the tree did not lead to them.
@@ -129,7 +144,9 @@ struct RowPages: Sendable {
       if case .damage(let found) = event, !found.isMended { isWhole = false }
       // Later commits may have used the pages of an older root again.
       if case .page(let page, _) = event, damage.isRootLost, !page.isInline { isWhole = false }
-      guard case .item(let page, _, let element) = event, !element.isBucket else { return }
+      guard case .item(let page, _, let element) = event else { return }
+      // One flipped bit makes a bucket of a pair.
+      guard !element.isBucket else { return isWhole = false }
       let key = page.bytes.rawSpan.array(element.key)
       let value = page.bytes.rawSpan.array(element.value)
       if bucket.accepts(key.rawSpan, value.rawSpan) { pairs[key] = value } else { isWhole = false }
@@ -153,13 +170,27 @@ struct RowPages: Sendable {
     return leases
   }
 
-  /// Walks a bucket whose pages another thread reads; returns false if it cannot be found.
-  private func walkAhead(_ bucket: EtcdBucket, _ body: (BoltEvent) -> Void) throws -> Bool {
+  /// Walks the rows; without known leaves, another thread reads the pages.
+  ///
+  /// - Returns: False if their bucket cannot be found.
+  private func walkRows(
+    _ body: (BoltEvent) -> Void,
+    known takeKnown: (HashedLeaves.Leaf, _ depth: Int) -> Void
+  ) throws -> Bool {
+    if let known, let bound = browser?.pageBound {
+      return try walk(.key, body) { page, depth, seen in
+        guard let leaf = known[page.rawValue], leaf.pages.upperBound <= bound,
+          !leaf.pages.contains(where: seen.contains)
+        else { return nil }
+        takeKnown(leaf, depth)
+        return leaf.pages
+      }
+    }
     var end = Result<Bool, any Error>.success(false)
     runner.pipe { (send: (([BoltEvent], Result<Bool, any Error>?)) -> Bool) in
       var (events, byteCount) = ([BoltEvent](), 0)
       let end = Result {
-        try walk(bucket) { event in
+        try walk(.key) { event in
           events.append(event)
           if case .page(let page, _) = event { byteCount += page.bytes.count }
           guard byteCount >= Self.batchByteCount || events.count >= 4_096 else { return }
@@ -177,14 +208,18 @@ struct RowPages: Sendable {
   }
 
   /// Walks a bucket; returns false if it cannot be found.
-  private func walk(_ bucket: EtcdBucket, _ body: (BoltEvent) -> Void) throws -> Bool {
+  private func walk(
+    _ bucket: EtcdBucket,
+    _ body: (BoltEvent) -> Void,
+    passing pass: BoltBrowser.Pass = { _, _, _ in nil }
+  ) throws -> Bool {
     guard let browser else { return false }
     var met: [BoltDamage] = []
     do {
       let found = try browser.findBucket([Array(bucket.rawValue.utf8)], damage: &met)
       guard let tree = found.tree, met.allSatisfy({ $0.item != nil }) else { return false }
       var seen = browser.freshPageSet()
-      try browser.walk(tree, bucket: bucket.rawValue, seen: &seen) { event in
+      try browser.walk(tree, bucket: bucket.rawValue, seen: &seen, passing: pass) { event in
         body(event)
         return true
       }
@@ -209,24 +244,41 @@ struct RowPages: Sendable {
         (row.isReached, place.isFirst, place.isLast) = (false, item == 0, item == leaf.lastItem)
         body(row, place, view, page.bytes.rawSpan.extracting(element.value))
       }
+    } known: { leaf in
+      forEachRow(of: leaf) { row, place in
+        var row = row
+        row.isReached = false
+        body(row, place, KeyValueView(), RawSpan())
+      }
     }
   }
 
   /// Calls a body with the leaves of any bucket among some pages, and returns the branches of `key`.
   @discardableResult
-  private func forEachLeaf(in runs: [Range<UInt64>], _ body: (BoltPage) -> Void) throws
-    -> [UInt64: OldTrees.Branch]
-  {
+  private func forEachLeaf(
+    in runs: [Range<UInt64>],
+    _ body: (BoltPage) -> Void,
+    known takeKnown: (HashedLeaves.Leaf) -> Void = { _ in }
+  ) throws -> [UInt64: OldTrees.Branch] {
     let size = file.pageByteCount
     var branches: [UInt64: OldTrees.Branch] = [:]
     // With damaged sizes, each page could claim the rest of the file.
     var spareByteCount = 4 * file.byteCount
     // To find the holes of a large file takes longer than to read one page.
     let isOnePage = runs.count == 1 && runs[0].count == 1
-    for number in try (isOnePage ? runs : file.storedPages(runs)).joined() {
+    var knownEnd: UInt64 = 0
+    for number in try (isOnePage ? runs : file.storedPages(runs)).joined() where number >= knownEnd
+    {
+      if let leaf = known?[number] {
+        takeKnown(leaf)
+        knownEnd = leaf.pages.upperBound
+        continue
+      }
       // Most are overflow pages, of which the first bytes tell enough.
       var bytes = try file.file.bytes(at: Int(number) * size, byteCount: PageHeader.byteCount)
-      guard let header = Self.header(bytes.rawSpan), header.id.rawValue == number else { continue }
+      guard let header = PageHeader(ifValid: bytes.rawSpan), header.id.rawValue == number else {
+        continue
+      }
       // Rows prove themselves by their revisions, so a page of no known kind is tried as a leaf.
       let isLeaf = header.flags == .leaf || !header.flags.isKnown
       let more =
@@ -277,37 +329,16 @@ struct RowPages: Sendable {
   private func read(_ element: LeafElement, in page: BoltPage, _ leaf: LeafCheck)
     -> (HashedRow, KeyValueView)?
   {
-    guard let (at, view) = LeafCheck.parse(element, in: page) else { return nil }
-    var row = HashedRow(at, view, in: page.bytes.rawSpan.extracting(element.value))
-    let start = element.value.lowerBound
-    row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
-    row.overflows =
-      !page.isInline
-      && element.value.upperBound > LeafCheck.blockByteCount(pageByteCount: file.pageByteCount)
-      && !((damage.isDamaged || damage.mayBeUnwritten) && leaf.confirms(element))
-    row.isTouched =
-      leaf.isSpoiled(element)
-      || damage.isDamaged
-        && isOverwritten(start + view.value.lowerBound..<start + view.value.upperBound, in: page)
-    return (row, view)
-  }
-
-  /// Whether a value has a sector of zeros, or the header of a page that was there before.
-  ///
-  /// A single zero is the ordinary end of many values.
-  private func isOverwritten(_ value: Range<Int>, in page: BoltPage) -> Bool {
-    let (bytes, step) = (page.bytes, Self.sectorByteCount)
-    let first = (value.lowerBound + step - 1) / step * step
-    return stride(from: first, to: value.upperBound - 1, by: step).contains { sector in
-      if bytes.rawSpan.isZero(sector..<min(sector + step, value.upperBound)) { return true }
-      guard sector % file.pageByteCount == 0, !page.isInline else { return false }
-      let number = page.id.rawValue + UInt64(sector / file.pageByteCount)
-      return Self.header(bytes.rawSpan.extracting(sector..<bytes.count))?.id.rawValue == number
+    leaf.row(element, in: page, isDamaged: damage.isDamaged).map {
+      (trusted(($0, leaf.confirms(element))), $1)
     }
   }
 
-  private static func header(_ page: RawSpan) -> PageHeader? {
-    PageHeader(ifValid: page)
+  /// Only where writes may be lost does it matter whose an overflow page is.
+  private func trusted(_ item: HashedLeaves.Item) -> HashedRow {
+    var row = item.row
+    if item.isConfirmed, damage.isDamaged || damage.mayBeUnwritten { row.overflows = false }
+    return row
   }
 }
 
@@ -323,6 +354,12 @@ private struct Separators {
 
   /// Whether the last page does not belong where it is.
   var isMisplaced: Bool { misplacedDepth != nil }
+
+  mutating func take(_ leaf: HashedLeaves.Leaf, depth: Int) {
+    if depth <= misplacedDepth ?? 0 { misplacedDepth = nil }
+    guard let key = expected.removeValue(forKey: PageID(leaf.pages.lowerBound)) else { return }
+    if leaf.items.first?.row.sum.at.encoded != key { misplacedDepth = misplacedDepth ?? depth }
+  }
 
   mutating func take(_ page: BoltPage, depth: Int) {
     if depth <= misplacedDepth ?? 0 { misplacedDepth = nil }

@@ -93,6 +93,9 @@ package final class SourceReader: Sendable {
   /// Whether its files are on another host, so that to read all of them is slow or impossible.
   package var isFar: Bool { report?.origin != nil }
 
+  /// The report on its WAL, if a check on this host has made that.
+  package var checkedLog: WALReport? { isFar ? nil : report?.parts?.wal }
+
   /// Opens a path that was not verified.
   ///
   /// - Throws: `FileError` if the database cannot be read.
@@ -166,7 +169,7 @@ package final class SourceReader: Sendable {
   }
 
   private var readings: KnownReadings {
-    report?.readings.value(orElse: KnownReadings.init) ?? KnownReadings()
+    report?.readings.value { KnownReadings() } ?? KnownReadings()
   }
 
   private var leftOut: KnownReadings.LeftOut { KnownReadings.LeftOut(report?.parts?.wal) }
@@ -182,13 +185,14 @@ package final class SourceReader: Sendable {
     if let rows = knownRows.withLock({ $0 }) { return rows }
     let marks = (compactRevision, finishedCompactRevision)
     let found = try readings.rows(with: damage, leftOut) {
-      try runner.together {
+      pages?.known = readings.takeLeaves()
+      return try runner.together {
         try HashedRows(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
           try log().writes
         }
-      } and: { [self, pages] in
+      } and: { [self, hasPages = pages != nil] in
         // The rows of a damaged database are always compared with the entries.
-        if pages != nil, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
+        if hasPages, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
       }
     }
     knownRows.withLock { $0 = found }

@@ -41,16 +41,23 @@ package struct ReplayAudit<Runner: WorkRunner> {
   /// - Parameters:
   ///   - path: A data directory, a part of one, a database or a backup.
   ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  ///   - need: When the hashes of rows and entries are handed on with the report.
   /// - Returns: The report, and the replay with which a repair can continue; nil if the log cannot
   ///   give the whole database.
   /// - Throws: `FileError` if a file cannot be read, or `NotEtcd`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows
   package func verify(
     _ path: String,
-    walDirectory: String? = nil
+    walDirectory: String? = nil,
+    keepingFacts need: FactNeed = .never
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let early = EarlyReplay(replayer)
-    var report = try verifier.verify(path, walDirectory: walDirectory, follower: early)
+    var report = try verifier.verify(
+      path,
+      walDirectory: walDirectory,
+      follower: early,
+      keepingFacts: need
+    )
     var replay = try run(on: &report, early)
     Truncation.explainDifferences(in: &report)
     if let parts = report.parts, parts.wal?.skippedIndexes != nil {

@@ -65,8 +65,7 @@ package struct Replayer {
   ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
     let layout = verified.layout
     let log = try openLog(layout, path: path)
-    let known = try verified.wal.flatMap { try log.survey(of: $0) }
-    let survey = try known ?? log.survey(progress: progress)
+    let survey = try log.survey(checked: verified.wal, progress: progress)
     let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey)
     var context = try ReplayContext(
@@ -118,7 +117,7 @@ package struct Replayer {
     let layout = verified.layout
     do {
       let log = try openLog(layout, path: layout.path)
-      let survey = try verified.wal.flatMap(log.survey(of:)) ?? log.survey(progress: progress)
+      let survey = try log.survey(checked: verified.wal, progress: progress)
       guard let stored = try layout.database?.database(in: files).database,
         survey.baseIndex <= index, index < stored.consistentIndex,
         stored.consistentIndex <= survey.lastIndex
@@ -173,6 +172,7 @@ package struct Replayer {
   /// - Parameters:
   ///   - layout: The parts of the directory; its database may be damaged or missing.
   ///   - path: Path of the directory, for errors.
+  ///   - wal: The report on its WAL; nil if there is none.
   ///   - replay: The replay that was part of the check; nil if there was none.
   ///   - flags: Decide the outcomes that no database shows.
   ///   - endsAtHole: Whether to take the entries before the first hole in the log. A server skips
@@ -184,13 +184,14 @@ package struct Replayer {
   package func rebuild(
     _ layout: DataDirLayout,
     path: String,
+    checked wal: WALReport? = nil,
     continuing replay: FinishedReplay? = nil,
     flags: ApplyFlags = ApplyFlags(),
     endsAtHole: Bool = false
   ) throws -> DatabaseRebuild {
     if let rebuild = try replay?.rebuild() { return rebuild }
     let log = try openLog(layout, path: path)
-    var survey = try log.survey(progress: progress)
+    var survey = try log.survey(checked: wal, progress: progress)
     if endsAtHole { survey = survey.runs.first ?? survey }
     let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey, usesOwnDatabase: false)

@@ -17,6 +17,8 @@ package struct WALScan: Sendable {
   package let displayPrefix: String
   /// Entries up to this index count as mutations; nil counts none.
   package let consistentIndex: UInt64?
+  /// Is shown every step, in order; nil for none.
+  var keeper: (any FactKeeper)?
 
   /// Prepares the check of a log directory.
   ///
@@ -78,14 +80,18 @@ package struct WALScan: Sendable {
       }
       return failure == nil
     }
-    if follower == nil {
+    keeper?.beginLog(WALWalk(fileSystem, directory))
+    if follower == nil, keeper == nil {
       runner.inOrder(
         directory.segments.count,
         { Piece.segment(scan($0, progress) { _, _ in }) },
         consume: consume
       )
     } else {
-      runner.pipe({ scanInOrder(progress, $0) }, consume: consume)
+      runner.pipe(
+        { [isFollowed = follower != nil] in scanInOrder(progress, isFollowed, $0) },
+        consume: consume
+      )
     }
     if let failure { throw failure }
     history.finish()
@@ -104,11 +110,16 @@ package struct WALScan: Sendable {
     case segment(Result<ScannedSegment, FileError>)
   }
 
-  private func scanInOrder(_ progress: any ProgressSink, _ send: (Piece) -> Bool) {
+  private func scanInOrder(
+    _ progress: any ProgressSink,
+    _ isFollowed: Bool,
+    _ send: (Piece) -> Bool
+  ) {
     var batcher = EntryBatcher()
     for position in directory.segments.indices {
       let segment = scan(position, progress) { step, window in
-        if let batch = batcher.take(step, window) { _ = send(.entries(batch)) }
+        keeper?.take(step, window, in: directory.segments[position])
+        if isFollowed, let batch = batcher.take(step, window) { _ = send(.entries(batch)) }
       }
       guard send(.segment(segment)) else { return }
     }

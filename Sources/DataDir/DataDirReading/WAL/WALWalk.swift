@@ -7,7 +7,7 @@ package import WALFormat
 ///
 /// Listings and statistics use this; ``WALScan`` makes the report. It does not stop at damage,
 /// which is a step like any other.
-package struct WALWalk {
+package struct WALWalk: Sendable {
   /// How much of a log was read.
   package struct Coverage: Equatable, Sendable {
     /// Number of segments, the last one possibly read in part.

@@ -58,13 +58,16 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var (report, replay) = try fileSystem.verify(
       path,
       walDirectory: walDirectory,
+      keepingFacts: others.isEmpty && digests.isEmpty ? .ifDamaged : .always,
       runner,
       progress
     )
     report.addUnreadableSectors(of: fileSystem)
     try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
     let reports = try others.map { other in
-      var found = try reading(other) { try fileSystem.verify(other, runner, progress).report }
+      var found = try reading(other) {
+        try fileSystem.verify(other, keepingFacts: .always, runner, progress).report
+      }
       found.addUnreadableSectors(of: fileSystem)
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
@@ -196,6 +199,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       own.path,
       walDirectory: own.layout.outerLogPath,
       from: backup,
+      keepingFacts: .always,
       runner,
       progress
     )
@@ -242,6 +246,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
         try Replayer(fileSystem, runner: runner, progress: progress).rebuild(
           source.layout,
           path: source.path,
+          checked: source.checkedLog,
           continuing: finished,
           flags: goal.flags,
           endsAtHole: endsAtHole
@@ -322,11 +327,12 @@ extension FileSystem {
     _ path: String,
     walDirectory: String? = nil,
     from backup: BaseBackup? = nil,
+    keepingFacts need: FactNeed = .never,
     _ runner: some WorkRunner,
     _ progress: any ProgressSink
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let audit = ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
-    var (report, replay) = try audit.verify(path, walDirectory: walDirectory)
+    var (report, replay) = try audit.verify(path, walDirectory: walDirectory, keepingFacts: need)
     try audit.compare(&report, with: backup)
     return (report, replay)
   }

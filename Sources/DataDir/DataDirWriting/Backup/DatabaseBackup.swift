@@ -62,7 +62,8 @@ package struct DatabaseBackup<Runner: WorkRunner> {
     var summary = try log.apply(to: file.path)
     try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     try file.complete { path in
-      let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
+      let report = try Verifier(fileSystem, runner: runner, progress: progress)
+        .verify(path, follower: RowSumKeeper())
       try report.requireNoError(in: path, besides: source.report.findings.map(\.problem))
       try log.holdToProof(report)
       summary.keptErrors += report.findings.filter { $0.severity == .error }.map(\.problem.title)

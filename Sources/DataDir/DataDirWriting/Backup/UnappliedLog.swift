@@ -30,6 +30,7 @@ package struct UnappliedLog {
     (self.source, self.fileSystem, self.progress) = (source, fileSystem, progress)
     continuation = try DatabaseContinuation(
       source.layout,
+      checked: source.report.parts?.wal,
       after: source.facts.consistentIndex ?? 0,
       in: fileSystem,
       progress: progress

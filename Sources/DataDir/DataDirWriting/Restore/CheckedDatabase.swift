@@ -57,7 +57,7 @@ package struct CheckedDatabase: Sendable {
     // The check would mistake our lock for that of a server, so lock only after it. It reports any change.
     try Self.locked(guarded, on: fileSystem).unlock()
     let report = try ReplayAudit(fileSystem, runner: runner, progress: progress)
-      .verify(path, walDirectory: walDirectory).report
+      .verify(path, walDirectory: walDirectory, keepingFacts: .always).report
     lock = try Self.locked(guarded, on: fileSystem)
     self.report = report
     let accepted = acceptsLoss ? Self.missingRows : []

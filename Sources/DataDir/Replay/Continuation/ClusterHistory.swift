@@ -62,7 +62,8 @@ package final class ClusterHistory {
     let audit = ReplayAudit(files, runner: runner, showsContents: false, progress: progress)
     let all = try ([own] + others.map { try DataDirLayout($0, on: files) }).map { layout in
       let report = try confirm(layout) {
-        try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
+        try audit.verify(layout.path, walDirectory: layout.outerLogPath, keepingFacts: .always)
+          .report
       }
       return try SourceReader(report, on: files, runner: runner, progress: progress)
         ?? SourceReader(layout, on: files, runner: runner, progress: progress)
@@ -111,8 +112,13 @@ package final class ClusterHistory {
   /// Returns a path with its log, which is read only once.
   func directory(_ layout: DataDirLayout) throws -> LoggedDirectory {
     if let known = directories[layout.path] { return known }
-    var read = try LoggedDirectory(layout, in: files, progress: progress)
     let source = sources.first { $0.layout.path == layout.path }
+    var read = try LoggedDirectory(
+      layout,
+      checked: source?.checkedLog,
+      in: files,
+      progress: progress
+    )
     if source?.report?.parts?.hasRareOutcomes == true, source?.hasDatabaseError == false {
       try read.followDatabase()
     }

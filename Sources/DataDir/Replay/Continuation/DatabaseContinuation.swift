@@ -1,7 +1,7 @@
 internal import Applying
 internal import BackendStore
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
@@ -77,17 +77,19 @@ package struct DatabaseContinuation {
   ///
   /// - Parameters:
   ///   - layout: The directory; without a log, there is nothing to add.
+  ///   - wal: The report on its WAL; nil if there is none.
   ///   - consistentIndex: Consistent index of its database.
   ///   - files: File system of the directory.
   ///   - progress: Receives the number of bytes read.
   /// - Throws: `FileError` if the log cannot be read.
   package init(
     _ layout: DataDirLayout,
+    checked wal: WALReport? = nil,
     after consistentIndex: UInt64,
     in files: any FileSystem,
     progress: any ProgressSink = SilentProgress()
   ) throws {
-    directory = try LoggedDirectory(layout, in: files, progress: progress)
+    directory = try LoggedDirectory(layout, checked: wal, in: files, progress: progress)
       .continuing(after: consistentIndex)
     self.consistentIndex = consistentIndex
     missing = [

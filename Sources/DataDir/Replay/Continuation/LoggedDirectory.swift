@@ -1,6 +1,7 @@
 internal import Applying
 internal import BackendStore
 internal import ByteCoding
+internal import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
@@ -27,11 +28,12 @@ struct LoggedDirectory {
   private let files: any FileSystem
   private let progress: any ProgressSink
 
-  /// Reads the log once.
+  /// Reads the log once, unless a check has done that.
   ///
   /// - Throws: `FileError`, or ``ReplayError/logTooLarge(path:)``.
   init(
     _ layout: DataDirLayout,
+    checked wal: WALReport? = nil,
     in files: any FileSystem,
     progress: any ProgressSink
   ) throws {
@@ -44,7 +46,7 @@ struct LoggedDirectory {
         throw ReplayError.logTooLarge(path: directory.path)
       }
       let log = EntryLog(directory, in: files)
-      survey = try log.survey(progress: progress)
+      survey = try log.survey(checked: wal, progress: progress)
       self.log = log
     } else {
       survey = LogSurvey()

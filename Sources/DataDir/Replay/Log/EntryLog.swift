@@ -1,8 +1,9 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 package import DataDirReading
 package import Environment
 package import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import WALFormat
 
@@ -21,12 +22,14 @@ package struct EntryLog: Sendable {
     self.files = files
   }
 
-  /// Finds out which entries are valid.
+  /// Finds out which entries are valid; from the report of a check, if that has found no damage.
   ///
   /// - Throws: `FileError` if a segment cannot be read; damage is in the survey.
   /// - Complexity: O(bytes of all segments)
-  package func survey(progress: any ProgressSink = SilentProgress()) throws(FileError) -> LogSurvey
+  package func survey(checked wal: WALReport? = nil, progress: any ProgressSink = SilentProgress())
+    throws(FileError) -> LogSurvey
   {
+    if let wal, let known = try survey(of: wal) { return known }
     var surveyor = LogSurveyor(of: directory)
     _ = try WALWalk(files, directory).forEach(progress: progress) { file, step, window in
       surveyor.take(step, in: file, window)
@@ -38,10 +41,14 @@ package struct EntryLog: Sendable {
 
   /// Creates the survey from a report on the log, without reading the log again.
   ///
-  /// - Returns: The survey; nil if the log is damaged.
+  /// - Returns: The survey; nil if the log is damaged before its last write.
   /// - Throws: `FileError` if the first segment cannot be read.
-  func survey(of wal: WALReport) throws(FileError) -> LogSurvey? {
-    guard wal.isWhole, wal.tail == .clean, var survey = try opening() else { return nil }
+  private func survey(of wal: WALReport) throws(FileError) -> LogSurvey? {
+    let isOnlyCut = wal.rest == .short && !wal.findings.contains { $0.severity == .error }
+    guard wal.isWhole || isOnlyCut, !wal.tail.isCorrupt, var survey = try opening() else {
+      return nil
+    }
+    survey.isTorn = wal.tail != .clean
     survey.entries = wal.entries
     survey.commit = wal.hardState?.commit ?? 0
     survey.snapshots = wal.snapshots.map(\.snapshot)
@@ -171,6 +178,12 @@ package struct EntryLog: Sendable {
   /// - Returns: The request of the entry; nil if it cannot be read any more.
   /// - Throws: `FileError` if its segment cannot be read.
   func payload(at place: EntryPlace) throws(FileError) -> EntryPayload? {
+    guard let (type, data) = try entry(at: place) else { return nil }
+    do { return try EntryPayload(decoding: data.rawSpan, type: type) } catch { return nil }
+  }
+
+  /// The same, without decoding the request.
+  func entry(at place: EntryPlace) throws(FileError) -> (type: EntryType, data: [UInt8])? {
     let file = try files.open(directory.segments[place.segment].path)
     let head = try file.bytes(at: place.offset, byteCount: FrameHeader.byteCount)
     guard head.count == FrameHeader.byteCount else { return nil }
@@ -181,7 +194,7 @@ package struct EntryLog: Sendable {
       let bytes = record.rawSpan
       let data = bytes.extracting(try RecordView(decoding: bytes).data ?? 0..<0)
       let entry = try EntryView(decoding: data)
-      return try EntryPayload(decoding: data.extracting(entry.data ?? 0..<0), type: entry.type)
+      return (entry.type, data.array(entry.data ?? 0..<0))
     } catch {
       return nil
     }

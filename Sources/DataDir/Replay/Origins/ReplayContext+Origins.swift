@@ -32,7 +32,7 @@ extension ReplayContext {
     report.rows.different = verdict.damaged.count
     report.differences = try differences(
       Array(verdict.damaged.prefix(RowProof.listedCountMax)),
-      in: stored
+      by: lost
     )
     // Up to 3.4 the database can have changes of later entries, which damage would hide.
     if isReached, stored.term != nil || survey.ending == .log || survey.isTorn {
@@ -100,21 +100,16 @@ extension ReplayContext {
   /// Reads the contents of damaged rows, and finds their originals in the log.
   private func differences(
     _ searches: [RowOrigins.Search],
-    in stored: StoredDatabase
+    by lost: LostWrites
   ) throws -> [ReplayDifference] {
-    guard !searches.isEmpty else { return [] }
-    var finds = try searches.map { RowFind($0, try stored.value(of: $0.at)) }
-    var number: Int64 = 0
-    try log.forEach(of: survey, progress: progress) { entry, data, place in
-      guard entry.type == .normal else { return true }
-      var isWrite = false
-      LoggedWrite.visit(data) { _ in isWrite = true }
-      guard isWrite else { return true }
-      number += 1
+    var finds = try searches.map { RowFind($0, try lost.stored.value(of: $0.at)) }
+    for number in searches.map(\.writes).merged().joined()
+    where lost.writes.indices.contains(Int(number) - 1) {
+      let (index, place) = lost.writes[Int(number) - 1]
+      guard let data = try log.entry(at: place)?.data else { continue }
       for position in finds.indices where finds[position].search.writes.contains(number) {
-        finds[position].take(data, entry.index, place)
+        finds[position].take(data.rawSpan, index, place)
       }
-      return finds.contains { $0.search.writes.upperBound > number }
     }
     return try finds.map { find in
       let kind = find.original == nil ? RowMismatch.Kind.extra : .changed

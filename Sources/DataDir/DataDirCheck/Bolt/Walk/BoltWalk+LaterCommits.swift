@@ -49,11 +49,14 @@ extension BoltWalk {
   /// Returns the index and compact revision of each root page; none if the tree is intact.
   ///
   /// It also notes the last row on an overflow page: without a root page there is no tree of rows,
-  /// and so no search for orphans.
-  mutating func rootsOfDamagedFile(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
+  /// and so no search for orphans. The keeper is shown all pages.
+  mutating func rootsOfDamagedFile(_ runner: some WorkRunner, _ keeper: (any FactKeeper)?)
+    throws(FileError) -> [RootMarks]
+  {
     guard !isWhole || rows == nil else { return [] }
     let pageCount = UInt64(database.byteCount / database.pageByteCount)
-    let scan = OrphanScan(database: database, boundary: .max, runs: .init(), endsEarly: false)
+    var scan = OrphanScan(database: database, boundary: .max, runs: .init(), endsEarly: false)
+    scan.keeper = keeper
     var roots: [RootMarks] = []
     try scan.scan(try database.storedPages([2..<max(2, pageCount)]), runner) { found in
       roots += found.roots

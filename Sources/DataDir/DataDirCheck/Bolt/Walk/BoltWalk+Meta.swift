@@ -211,7 +211,7 @@ extension BoltWalk {
     }
     var options = options
     options.searchesOrphans = false
-    options.rowFacts = .none
+    (options.rowFacts, options.keeper) = (.none, nil)
     // Rows must decode in a whole tree. How they follow each other does not matter for that.
     options.comparesRows = false
     options.stopsAtDamage = true

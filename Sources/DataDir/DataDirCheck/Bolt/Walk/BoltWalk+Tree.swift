@@ -144,7 +144,8 @@ extension BoltWalk {
       bucket: bucket.path,
       wants: wants(bucket),
       rowChecksumsUpTo: rowChecksumRevision(found),
-      separators: scan.separators
+      separators: scan.separators,
+      keeper: wants(bucket).contains(.rows) ? options.keeper : nil
     )
     try reader.readAll(scan.leaves, runner, progress) { leaves in
       if found.sum.pairCount == 0 { reserve(for: scan.leaves.count, like: leaves, in: &found) }

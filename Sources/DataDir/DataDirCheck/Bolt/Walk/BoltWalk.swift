@@ -176,6 +176,8 @@ package struct WalkOptions: Sendable {
   var comparesRows = true
   /// What is kept of each row; needs `auditsRows`.
   var rowFacts = RowFacts.none
+  /// Is shown the leaves of bucket `key`; nil for none.
+  var keeper: (any FactKeeper)?
   /// Rows above this main revision are left out, as if they had not been written yet.
   package var revisionMax = Int64.max
   /// HashKV is computed as if the database was compacted at this revision, if its own compaction is

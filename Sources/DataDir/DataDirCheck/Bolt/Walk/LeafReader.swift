@@ -23,6 +23,7 @@ struct LeafReader: Sendable {
   let wants: LeafWants
   let rowChecksumsUpTo: Int64
   let separators: SeparatorTable
+  var keeper: (any FactKeeper)?
 
   /// Neighboring pages that were read at once.
   private struct Run {
@@ -165,16 +166,15 @@ struct LeafReader: Sendable {
     let header = run.bytes.rawSpan.extracting(offset..<offset + PageHeader.byteCount)
     let pageCount = scan.open(header, ref, reached: reached)
     let byteCount = Int(pageCount) * size
+    func take(_ bytes: RawSpan) {
+      scan.scan(bytes, ref, isNext: isNext, isLast: isLast)
+      keeper?.take(page: ref.page, bytes, pageByteCount: size)
+    }
     if run.holds(ref.page, pageCount: pageCount) {
-      return scan.scan(
-        run.bytes.rawSpan.extracting(offset..<offset + byteCount),
-        ref,
-        isNext: isNext,
-        isLast: isLast
-      )
+      return take(run.bytes.rawSpan.extracting(offset..<offset + byteCount))
     }
     let bytes = try database.file.bytes(at: Int(ref.page) * size, byteCount: byteCount)
-    scan.scan(bytes.rawSpan, ref, isNext: isNext, isLast: isLast)
+    take(bytes.rawSpan)
   }
 }
 

@@ -37,6 +37,8 @@ struct OrphanScan: Sendable {
   let runs: RevisionRuns
   /// Whether the last row of the tree is older than the compact revision.
   let endsEarly: Bool
+  /// Is shown each page that has its own number; nil for none.
+  var keeper: (any FactKeeper)?
 
   /// The result of scanning a range of pages.
   struct Found {
@@ -93,6 +95,7 @@ struct OrphanScan: Sendable {
         found.looseRevision = max(found.looseRevision, last)
         continue
       }
+      keeper?.take(page: page, rest, pageByteCount: size)
       if let orphan = rows(on: rest, page: page) { found.orphans.append(orphan) }
       guard var marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) else { continue }
       marks.page = areFree ? page : 0

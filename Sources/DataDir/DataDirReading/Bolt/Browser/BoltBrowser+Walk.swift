@@ -21,6 +21,9 @@ package enum BoltEvent: Sendable {
 }
 
 extension BoltBrowser {
+  /// Returns the pages of a leaf that the caller has, none of which was seen; nil to have it read.
+  package typealias Pass = (PageID, _ depth: Int, _ seen: PageSet) -> Range<UInt64>?
+
   /// Walks the items of one bucket in key order.
   ///
   /// This is the descent for whoever needs a key, a range, or pairs one after the other. `BoltWalk`
@@ -36,6 +39,7 @@ extension BoltBrowser {
   ///   - bucket: Printable path of the bucket, for damage.
   ///   - seen: Pages that were read so far; a second reference to a page is damage and is not
   ///     followed.
+  ///   - pass: Is asked before a page is read; a leaf that it has gets no events.
   ///   - body: Called with each event; returns false to stop.
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the pages and items; keeps a few pages and a stack of page numbers
@@ -44,6 +48,7 @@ extension BoltBrowser {
     from lowerBound: [UInt8] = [],
     bucket: String,
     seen: inout PageSet,
+    passing pass: Pass = { _, _, _ in nil },
     _ body: (BoltEvent) -> Bool
   ) throws(FileError) {
     switch tree {
@@ -52,7 +57,7 @@ extension BoltBrowser {
       guard body(.page(page, depth: 1)) else { return }
       _ = walkLeaf(page, from: lowerBound, bucket: bucket, body)
     case .page(let root):
-      try walkPages(root, from: lowerBound, bucket: bucket, seen: &seen, body)
+      try walkPages(root, from: lowerBound, bucket: bucket, seen: &seen, pass, body)
     }
   }
 
@@ -70,6 +75,7 @@ extension BoltBrowser {
     from lowerBound: [UInt8],
     bucket: String,
     seen: inout PageSet,
+    _ pass: Pass,
     _ body: (BoltEvent) -> Bool
   ) throws(FileError) {
     var stack = [Reference(page: root, depth: 1)]
@@ -81,6 +87,10 @@ extension BoltBrowser {
       let id = reference.page
       guard !seen.contains(id.rawValue) else {
         guard body(.damage(reference.blamed(metTwice(id, bucket: bucket)))) else { return }
+        continue
+      }
+      if let pages = pass(id, reference.depth, seen) {
+        for page in pages { _ = seen.insert(page) }
         continue
       }
       var damage: [BoltDamage] = []
