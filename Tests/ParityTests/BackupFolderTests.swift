@@ -280,10 +280,8 @@ struct BackupFolderTests {
     try folder.run("rm -r m/member/wal && cp early.db m/member/snap/db")
     try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
     let report = try folder.run("assay verify -v m backups").output
-    #expect(
-      report.contains(/\(earlier, revision 7\)[\s\S]*database of backups\/late.db/),
-      "\(report)"
-    )
+    // Without a WAL, nothing tells it from a backup of a history that a restore has abandoned.
+    #expect(report.contains(/\(unproven\)[\s\S]*database of backups\/late.db/), "\(report)")
     let plan = try folder.run(
       "assay repair m backups --alone --peer-urls default=http://localhost:2380"
     )

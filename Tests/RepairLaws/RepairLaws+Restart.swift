@@ -39,7 +39,11 @@ extension RepairLaws {
       guard let outcome = try trial.requireRepair() else { return }
       if !files.isLogSpared, files.damages != [.removeLog], trial.oracle.beginsWithFirstWrite {
         let logged = cluster.ledger.writes[cluster.ledger.count(upTo: traces.wholeIndex)]
-        try run.checkNothingChanged(outcome, loggedRevision: logged.revision)
+        try run.checkNothingChanged(
+          outcome,
+          loggedRevision: logged.revision,
+          isTruncated: files.damages == [.cutLog]
+        )
       }
       try run.check(outcome, of: trial, logged: files.isLogSpared ? traces.entries : [])
     }

@@ -70,8 +70,9 @@ package enum RepairLaws {
       let sources = hasPeers ? cluster.peers : cluster.sources.filter { _ in choices.bool() }
       var trial = try RepairTrial(cluster, files, sources: sources, choices)
       if hasPeers { trial.server = .rejoined(cluster.files) }
-      // An index that is too high looks like a log that has lost its end.
-      let isIndex = kind == "meta consistent_index"
+      // An index or a revision that is too high looks like a log that has lost its end.
+      let isMark =
+        kind == "meta consistent_index" || trial.traces.lastRevision > cluster.ledger.revision
       // In these, the damage can be well-formed and older than the log. Other members mend only rows.
       let mayBeUnseen =
         ["lease value", "authUsers value", "authRoles value", "alarm key", "auth switch"].contains(
@@ -79,15 +80,14 @@ package enum RepairLaws {
         )
         || kind == "key value" && !hasPeers
       guard let outcome = try trial.repair() else {
-        // So does a revision that is too high; such a member of several is replaced.
-        let isMark = isIndex || trial.traces.lastRevision > cluster.ledger.revision
+        // With such a mark, a member of several is replaced.
         // No copy of a row outvotes another, so it takes the entry to tell which is right.
         let isDisputed =
           ["key value", "key key"].contains(kind) && !sources.isEmpty
           && !trial.oracle.beginsWithFirstWrite
         return try choices.hold(hasPeers && isMark || isDisputed, "refused")
       }
-      if trial.oracle.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
+      if trial.oracle.beginsWithFirstWrite && !isMark || hasPeers && !mayBeUnseen {
         // A learner cannot stay beside a result that is not proven.
         let wrong = trial.oracle.wrongItems(in: outcome).filter { item in
           item.bucket != .members || !outcome.losses.contains { $0.names(item) }

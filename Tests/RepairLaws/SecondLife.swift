@@ -114,14 +114,24 @@ struct SecondLife {
     )
   }
 
-  /// Checks that no served key changes, if the WAL lost more writes than the server skipped.
-  func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64) throws {
+  /// Checks the keys that clients have read, if the WAL lost more writes than the server skipped.
+  ///
+  /// After a truncation, none changes. After any other loss, each that changes is named.
+  func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64, isTruncated: Bool)
+    throws
+  {
     guard isCommitted, firstRevision - loggedRevision > unanswered.values.joined().count else {
       return
     }
-    choices.tally("only the database has some revisions")
     let changed = outcome.served.differences(from: served, in: [.key], withRevisions: true)
-    try choices.hold(changed.isEmpty, "\(changed.map(\.text)) are not as clients have read them")
+    choices.tally("only the database has some revisions")
+    choices.tally("and the result has other keys", if: !changed.isEmpty)
+    let wrong = changed.filter { item in
+      isTruncated
+        || !outcome.losses.contains { $0.names(item) }
+          && unanswered[item]?.contains(outcome.served[item]?.bytes) != true
+    }
+    try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) are not as clients have read them")
   }
 
   /// Checks that each key has its last acknowledged value, or is reported as a loss.

@@ -19,8 +19,6 @@ struct ForeignRowSearch {
   private let mayRefuse: Bool
   /// Whether the database has an alarm that no entry has raised.
   private let hasOldAlarm: Bool
-  /// Whether entries that the WAL lacks may have turned auth on and off, which takes the user `root`.
-  private let mayHaveHadAuth: Bool
   /// Whether the tree has all its rows and no stale page, and the WAL is not corrupt.
   private let isWhole: Bool
 
@@ -51,9 +49,10 @@ struct ForeignRowSearch {
       !log.isFounding || log.runs.count > 1
         || tie.revision - 1 <= log.writes.partitioningIndex { $0.index > tie.entry }
     }
-    mayRefuse = try log.mayRefuse || member.mayRefuse()
-    mayHaveHadAuth =
-      try !log.isFounding && member.pairs(of: .authUsers).pairs[Array(AuthKey.rootName.utf8)] != nil
+    // Entries that the WAL lacks may have turned auth on and off, which takes the user `root`.
+    let hasRoot = try member.pairs(of: .authUsers).pairs[Array(AuthKey.rootName.utf8)] != nil
+    mayRefuse =
+      try log.mayRefuse || member.mayRefuse() || hasRoot && (!log.isFounding || log.runs.count > 1)
     hasOldAlarm =
       try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
       && !member.pairs(of: .alarm).pairs.isEmpty
@@ -234,7 +233,7 @@ struct ForeignRowSearch {
     if tail.count < puts.count {
       let isTied = log.isFounding && log.runs.count == 1 || !ties.isEmpty
       // Auth or a quota can refuse any number of puts.
-      return isTied && !mayRefuse && !mayHaveHadAuth && undoneCount > 1 ? Array(tail) : []
+      return isTied && !mayRefuse && undoneCount > 1 ? Array(tail) : []
     }
     // The backup that a restore began with has no row of the WAL either.
     guard log.restoreIndex == nil, log.writes.contains(where: { $0.kind == .put }) else {

@@ -76,9 +76,10 @@ enum RowEvidence {
       let (left, right, before, _) = pairs[position]
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
-      let isLikeDamage = isNear && left.sum.byteCount == right.sum.byteCount
-      // A bit may have flipped before the backup got its checksum; the rows after it then agree.
-      let mayBeFlip = isLikeDamage && pairs.count <= 2 && sameCount - before >= 8
+      // A fork does not agree again. A bit may have flipped in a length, or before a backup was made.
+      let hasSameSize = left.sum.byteCount == right.sum.byteCount
+      let mayBeFlip = hasSameSize && pairs.count <= 2 && sameCount - before >= 8
+      let isLikeDamage = isNear && hasSameSize || mayBeFlip
       let areProven =
         (one.isSealed && !mayBeFlip || proofs[0].contains(left.content))
         && (other.isSealed && !mayBeFlip || proofs[1].contains(right.content))

@@ -60,7 +60,8 @@ extension DatabaseFacts {
     for finding in report.rootFindings { note(finding) }
     // At a restart, etcd may have applied entries to a well-formed tree that lacked these rows.
     let starts = report.parts?.wal?.termRuns.filter { $0.term > 1 }.dropFirst() ?? []
-    if isReadable, !faults.isEmpty, !damage.onlyShowsLaterWrites,
+    let lacksRows = !faults.isEmpty || report.findings.contains { $0.problem == .missingRevisions }
+    if isReadable, lacksRows, !damage.onlyShowsLaterWrites,
       starts.contains(where: { $0.firstIndex <= index ?? 0 })
     {
       contradiction = contradiction ?? .writeLost

@@ -55,11 +55,9 @@ struct UnservedRows {
       guard row.content.key != WrittenContent.emptyKey, !result.shows(row.content) else {
         return false
       }
-      // Revisions mean nothing in another history.
+      // After a fork, revisions cannot be compared; and a fork does not agree again.
       let isForeign =
-        isRival && (row.isReached || isServed || !source.isOwn)
-        && (row.sum.main > shared
-          || row.sum.main > result.compaction && !result.proof.rows.has(row))
+        isRival && (row.isReached || isServed || !source.isOwn) && row.sum.main > shared
       return isForeign || !isOtherCopy(row) && !isReplaced(row, of: database)
     }
     // A compaction leaves no row of a deleted key.
@@ -86,7 +84,7 @@ struct UnservedRows {
   /// Whether the result has the same write; if nothing tells which is damaged, the proof says so.
   private func isOtherCopy(_ row: HashedRow) -> Bool {
     result.proof.rows.at(row.revision).contains {
-      $0.sum.main <= result.revision && (row.resembles($0) || !row.isIntact)
+      $0.sum.main <= result.revision && (row.resembles($0) || !row.isReadable)
     }
   }
 

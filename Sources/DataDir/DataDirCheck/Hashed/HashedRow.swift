@@ -110,6 +110,9 @@ package struct HashedRow: BitwiseCopyable, Sendable {
   /// Whether a client has written it; `--bump-revision` writes a row without a key.
   package var isPut: Bool { !isTombstone && content.key != WrittenContent.emptyKey }
 
+  /// Whether its bytes are as they were written to its page, even if they are the wrong ones.
+  package var isReadable: Bool { !isTouched && (isReached || !overflows) }
+
   /// Whether nothing speaks against its bytes; a later commit may use the overflow of a free page.
   package var isIntact: Bool {
     !isTouched && !isRefuted && (isReached || isOfOldTree || !overflows)

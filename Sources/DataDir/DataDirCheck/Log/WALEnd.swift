@@ -88,7 +88,8 @@ extension WALReport {
     let lastWrite: WALEnd.LastWrite =
       switch tail {
       case .torn: .unfinished
-      case .corrupt: .damaged
+      // A segment of zeros has no damaged write: the disk has lost all of them.
+      case .corrupt: isBehind && segments.last?.recordCount == 0 ? .complete : .damaged
       case .clean: entries.endsInHole ? .damaged : .complete
       }
     return WALEnd(rest, lastWrite, wasResumed: resumedIndex != nil, isBehind: isBehind)

@@ -190,7 +190,9 @@ package struct ValidEntries: Equatable, Sendable {
       return .begin
     }
     // This is `--force-new-cluster`: after an election, the first new entry would be a no-op.
-    if isConfChange, first > commit, let part = parts.last, part.term(at: first) ?? .max <= term {
+    if isConfChange, let part = parts.last, first > part.commit,
+      part.term(at: first) ?? .max <= term
+    {
       droppedByForce += part.pieces(from: first)
     }
     if first <= last { parts[parts.count - 1].removeEntries(from: first) }

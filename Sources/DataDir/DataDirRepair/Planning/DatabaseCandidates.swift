@@ -20,8 +20,14 @@ struct DatabaseCandidates {
   init(_ input: RepairInput) { self.input = input }
 
   /// Returns the undamaged databases of the sources with the same log, the newest first.
-  func databasesOfPeers(areFar: Bool) throws -> [DatabaseChoice] {
-    try databases(of: input.peers.filter { $0.relative.source.isFar == areFar })
+  ///
+  /// The last resort are those of other hosts, and those that a damaged WAL could not check.
+  func databasesOfPeers(asLastResort: Bool) throws -> [DatabaseChoice] {
+    try databases(
+      of: input.peers.filter { peer in
+        asLastResort == (peer.relative.source.isFar || peer.isLogWrong)
+      }
+    )
   }
 
   /// Returns the undamaged databases of some sources, the newest first.

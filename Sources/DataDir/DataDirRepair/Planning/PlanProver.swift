@@ -103,7 +103,13 @@ struct PlanProver {
     if proof.outcome(of: .end) == .holds, isLinked, !isRestored { plan.wipedRanges = [] }
     if !plan.wipedRanges.isEmpty { steps.append(.zeroFreePages(count: plan.wipedRanges.count)) }
     plan.verdict = .repair(steps, promise)
-    guard proof.outcome(of: .run) != .undecided else { throw RepairRefusal.noDatabase(nil) }
+    // The losses are those of the state that the proof has replayed, so the result must have its keys.
+    let hasOtherKeys = proof.objections(to: .result).contains {
+      $0.subject == .keptRows(.contradicted)
+    }
+    guard proof.outcome(of: .run) != .undecided, !hasOtherKeys else {
+      throw RepairRefusal.noDatabase(nil)
+    }
     guard !claim.result.isAlone else { return }
     if plan.restoresAgain, proof.outcome(of: .link) != .holds { throw RepairRefusal.originUnproven }
     if let loss = plan.objections.first(where: \.splitsCluster), proof.outcome(of: .end) != .holds {

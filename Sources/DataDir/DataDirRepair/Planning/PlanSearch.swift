@@ -191,8 +191,7 @@ struct PlanSearch {
       let needsTie = input.isOwnDatabaseUsable || least?.isExactToEnd == true
       try consider({ try $0.plan(with: database) }, needsTie: needsTie)
     }
-    // Of another host, single rows are fetched rather than the whole database.
-    if !isSettled { try search(candidates.databasesOfPeers(areFar: true)) }
+    if !isSettled { try search(candidates.databasesOfPeers(asLastResort: true)) }
   }
 
   private var needsNoRepair: Bool {
@@ -245,7 +244,7 @@ struct PlanSearch {
       // Do not reuse a file whose free pages show lost writes: `verify` would report them again.
       let showsLaterWrites = older?.report?.findings.contains { $0.problem == .commitBeyondLog }
       if let older, showsLaterWrites != true || !input.isAlone { databases.append(older) }
-      databases += try candidates.databasesOfPeers(areFar: false)
+      databases += try candidates.databasesOfPeers(asLastResort: false)
     }
     try search(databases)
   }

@@ -23,6 +23,13 @@ struct Source {
     (self.report, self.parts, self.relative) = (report, parts, relative)
   }
 
+  /// Whether its WAL has an error, or ends too early.
+  var isLogWrong: Bool {
+    report.findings.contains { finding in
+      finding.severity == .error && (finding.problem.layer == .wal || finding.has(.logEndsEarly))
+    }
+  }
+
   /// Whether its database can take the place of another one as it is.
   var hasSoundDatabase: Bool {
     parts.backend?.isWhole == true && !report.concernsDatabase
@@ -43,10 +50,7 @@ struct PeerLog {
 
   /// Examines a source; nil unless it is another member, and its log has no error.
   init?(_ source: Source, for own: DirectoryParts) {
-    let isLogWrong = source.report.findings.contains { finding in
-      finding.severity == .error && (finding.problem.layer == .wal || finding.has(.logEndsEarly))
-    }
-    guard !isLogWrong, source.relative.mayShareLog, let wal = source.parts.wal,
+    guard !source.isLogWrong, source.relative.mayShareLog, let wal = source.parts.wal,
       let metadata = wal.metadata,
       metadata.nodeID != own.wal?.metadata?.nodeID
     else { return nil }

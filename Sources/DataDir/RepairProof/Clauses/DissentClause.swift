@@ -98,15 +98,13 @@ struct DissentClause {
 
   /// Without a copy that shows the cut, a database of another history has the same signs as one on
   /// which etcd has skipped entries.
-  ///
-  /// Only a row that the WAL puts ties it to that WAL.
   private func skippedEntries() -> [Objection] {
     guard let indexes = pool.own.resumption?.unprovenIndexes else { return [] }
     let skipped = Objection(.mayBeLost, .skippedEntries(indexes))
-    guard pool.claim.base.source?.path == pool.own.path, let database = pool.own.database,
-      database.newestPut != nil, !database.rows.contains(where: { pool.puts.contains($0.content) })
-    else { return [skipped] }
-    return [skipped, Objection(.doubtful, .unprovenSource(database.path))]
+    guard pool.claim.base.source?.path == pool.own.path, let path = pool.own.database?.path else {
+      return [skipped]
+    }
+    return [skipped, Objection(.doubtful, .unprovenSource(path))]
   }
 
   /// A root page of the member shows an applied entry that has a later term in the run.
@@ -150,13 +148,13 @@ struct DissentClause {
     let idle = Set(pool.overlap.noOps.map(\.index))
     // A start applies the last entries of the term before it again.
     let unexplained = Set(pool.overlap.noOps.filter { $0.isExplained != true }.map(\.index))
-    // No key has revision 1, so a comparison with it fails on any database.
+    // On any database, a comparison with revision 1 fails, and a plain put depends on no row.
     let failed = pool.run.writes.filter { write in
       let hasFailed = idle.contains(write.index) || history.isWithoutEffect(write.index)
       let isAffected =
         keys.contains(write.content.key) || write.index > index || own.revision != moment.revision
       return hasFailed && isAffected && write.expectedRevision != 1 && !write.isWide
-        && !pool.served.shows(write.content)
+        && write.succeeds(at: -1) != true && !pool.served.shows(write.content)
         && (unexplained.contains(write.index) || pool.run.entry(at: write.index)?.term ?? 0 > term)
     }
     guard let first = failed.first?.index, let last = failed.last?.index else { return [] }
@@ -180,6 +178,14 @@ struct DissentClause {
       && source.database?.path == database.path && source.database?.index == database.index
   }
 
+  /// Whether the operator gives a database up, and nothing shows its last put to be of this history.
+  private func isSetAside(_ database: DatabaseFacts) -> Bool {
+    guard pool.claim.setsDatabaseAside, database.path == pool.own.database?.path,
+      let row = database.newestPut
+    else { return false }
+    return !history.rows.has(row) && !pool.puts.contains(row.content)
+  }
+
   private func database(_ database: DatabaseFacts, of source: SourceFacts) -> [Objection] {
     let dissenting = dissentingRows(of: database, in: source)
     let isDispute = dissenting.allSatisfy {
@@ -190,7 +196,7 @@ struct DissentClause {
       .rows(of: source.isOwn ? database.path : source.path),
       of: source.path
     )
-    guard isDispute else { return [other] }
+    guard isDispute, !isSetAside(database) else { return [other] }
     let keys = isBase(database) ? [] : otherKeys(in: database)
     if source.isOwn, !isBase(database), database.contradiction == .databaseRestored {
       return [other, Objection(.changed, .database(.databaseRestored))]
@@ -221,8 +227,7 @@ struct DissentClause {
       database.isWhole ? [] : history.rows.filter { $0.isTombstone && !database.rows.has($0) }
     let displaced = Set(lacked.map(\.content))
     return rows.filter { row in
-      let isReadable = !row.isTouched && (row.isReached || !row.overflows)
-      return isReadable && row.sum.main <= pool.revision
+      row.isReadable && row.sum.main <= pool.revision
         && row.content.key != WrittenContent.emptyKey
         && !history.rows.has(row) && !isSuperseded(row, in: compacted, peers)
         && !isDamagedCopy(row, unless: logged) && !database.changedRows.has(row)

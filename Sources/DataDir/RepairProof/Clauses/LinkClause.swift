@@ -62,26 +62,25 @@ struct LinkClause {
 
   /// Whether the result may continue a history that the member left when it was restored.
   ///
-  /// That is the original one, or that of another restore: all have the rows of the backup. Without
-  /// entries of its own, the member is tied to later rows only by one that a restored log has written.
+  /// That is the original one, or that of another restore: all have the rows of the backup. So if
+  /// its WAL has no part in the run, only a WAL that has written its last row ties it to later ones.
   ///
-  /// Every revision needs a raft entry. So a consistent index below the revision shows a restore or
-  /// a revision bump. A database that is older than a snapshot was put back, and may hide a restore.
+  /// Every revision needs a raft entry. So a consistent index below the revision shows a restore, and
+  /// then the base must show one, too. A database that is older than a snapshot may hide a restore.
   private var mayBeAbandoned: Bool {
     // A restore begins a new log, so no WAL from a bootstrap continues it.
     if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) {
       return true
     }
-    guard pool.own.log?.entries.isEmpty != false, let own = pool.own.database,
-      let index = own.index,
-      index < pool.own.snapshotIndex || Int64(clamping: index) < own.revision - 1,
-      pool.history.rows.last?.sum.main ?? 0 > own.revision
+    guard !isOfRun(pool.own.log), let own = pool.own.database,
+      let index = own.index, pool.history.rows.last?.sum.main ?? 0 > own.revision
     else { return false }
     let isTied = pool.sources.contains { source in
       pool.isOfHistory(source)
         && source.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
     }
-    return !isTied || Int64(clamping: start.index) >= start.revision - 1
+    let mayBeRestored = index < pool.own.snapshotIndex || Int64(clamping: index) < own.revision - 1
+    return !isTied || mayBeRestored && Int64(clamping: start.index) >= start.revision - 1
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
@@ -122,7 +121,9 @@ struct LinkClause {
   /// does a term that has not changed: no copy goes on from there without an election.
   private func overlaps(_ database: DatabaseFacts) -> Bool {
     guard let row = start.rows.last(where: \.isPut),
-      pool.run.writes[0...start.index].contains(where: { $0.content == row.content })
+      pool.run.writes[0...start.index].contains(where: {
+        $0.content == row.content && !pool.overlap.hasAlarm(at: $0.index)
+      })
     else { return false }
     let (overlap, makers) = (pool.overlap, pool.overlap.makers)
     let isOneTerm =
@@ -143,7 +144,7 @@ struct LinkClause {
 
   /// Whether the tree of a source has a row of the base, and the revisions that the run makes of it.
   private func isConfirmed(by source: SourceFacts) -> Bool {
-    guard let tree = source.database, tree.contradiction == nil,
+    guard let tree = source.database, tree.contradiction == nil, !source.hasNoRowOfItsLog,
       pool.claim.base.source?.path != source.path
     else { return false }
     let shared = tree.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }

@@ -95,6 +95,9 @@ struct Overlap {
       || write.kind != .revocation && write.succeeds(at: write.expectedRevision ?? 0) != true
   }
 
+  /// Whether an alarm has refused any put in an entry.
+  func hasAlarm(at index: UInt64) -> Bool { alarms.last { $0.index < index }?.isRaised == true }
+
   private func live(_ position: Int?) -> HashedRow? {
     position.flatMap { rows[$0].isPut ? rows[$0] : nil }
   }
@@ -141,8 +144,9 @@ struct Overlap {
       write.kind == .deletion && live(newest[write.content.key]) == nil
         || write.kind == .revocation && keyCounts[write.lease, default: 0] == 0
     }
-    let hasAlarm = alarms.last { $0.index < first.index }?.isRaised == true
-    if succeeds == false || findsNoKey || hasAlarm && first.kind == .put { return true }
+    if succeeds == false || findsNoKey || first.kind == .put && hasAlarm(at: first.index) {
+      return true
+    }
     return first.kind == .put && writes.count == 1 && !mayBeRefused(first) ? false : nil
   }
 }
