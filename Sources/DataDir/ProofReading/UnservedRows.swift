@@ -55,9 +55,12 @@ struct UnservedRows {
       guard row.content.key != WrittenContent.emptyKey, !result.shows(row.content) else {
         return false
       }
-      // After a fork, revisions cannot be compared; and a fork does not agree again.
+      // Revisions mean nothing in another history, unless they are beyond all of this database.
+      let isOverwritten = result.newest[row.content.key]?.sum.main ?? 0 > database.lastRevision
       let isForeign =
-        isRival && (row.isReached || isServed || !source.isOwn) && row.sum.main > shared
+        isRival && (row.isReached || isServed || !source.isOwn)
+        && (row.sum.main > shared
+          || row.sum.main > result.compaction && !result.proof.rows.has(row) && !isOverwritten)
       return isForeign || !isOtherCopy(row) && !isReplaced(row, of: database)
     }
     // A compaction leaves no row of a deleted key.

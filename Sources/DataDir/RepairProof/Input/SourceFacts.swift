@@ -114,7 +114,7 @@ package struct DatabaseFacts: Sendable {
   var showsEnd: Bool { spans.last?.upperBound.main == .max }
 
   /// The highest revision that any of its pages shows.
-  var lastRevision: Int64 {
+  package var lastRevision: Int64 {
     max(revision, rows.last?.sum.main ?? 0, laterRows.last?.sum.main ?? 0, looseRevision)
   }
 
