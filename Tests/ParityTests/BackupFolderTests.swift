@@ -280,7 +280,7 @@ struct BackupFolderTests {
     try folder.run("rm -r m/member/wal && cp early.db m/member/snap/db")
     try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
     let report = try folder.run("assay verify -v m backups").output
-    // Without a WAL, nothing tells it from a backup of a history that a restore has abandoned.
+    // The member may have been restored after this backup was made. Only its WAL could show that.
     #expect(report.contains(/\(unproven\)[\s\S]*database of backups\/late.db/), "\(report)")
     let plan = try folder.run(
       "assay repair m backups --alone --peer-urls default=http://localhost:2380"

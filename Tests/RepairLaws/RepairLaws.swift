@@ -70,7 +70,7 @@ package enum RepairLaws {
       let sources = hasPeers ? cluster.peers : cluster.sources.filter { _ in choices.bool() }
       var trial = try RepairTrial(cluster, files, sources: sources, choices)
       if hasPeers { trial.server = .rejoined(cluster.files) }
-      // An index or a revision that is too high looks like a log that has lost its end.
+      // A flipped bit that raises the consistent index or a revision looks like a truncated WAL.
       let isMark =
         kind == "meta consistent_index" || trial.traces.lastRevision > cluster.ledger.revision
       // In these, the damage can be well-formed and older than the log. Other members mend only rows.
@@ -80,7 +80,7 @@ package enum RepairLaws {
         )
         || kind == "key value" && !hasPeers
       guard let outcome = try trial.repair() else {
-        // With such a mark, a member of several is replaced.
+        // In that case, a member of a larger cluster must be replaced instead.
         // No copy of a row outvotes another, so it takes the entry to tell which is right.
         let isDisputed =
           ["key value", "key key"].contains(kind) && !sources.isEmpty

@@ -116,7 +116,8 @@ struct SecondLife {
 
   /// Checks the keys that clients have read, if the WAL lost more writes than the server skipped.
   ///
-  /// After a truncation, none changes. After any other loss, each that changes is named.
+  /// If the WAL was truncated, the repair must change no key. After other damage, it must name each
+  /// changed key as a loss, unless the new value is that of an unacknowledged put.
   func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64, isTruncated: Bool)
     throws
   {

@@ -8,7 +8,7 @@ import TestRunning
 import TestSupport
 import Testing
 
-/// The proof must get the same facts, whether a check hands them on or the files are read again.
+/// Hashes that a check has cached must equal those from reading the files again.
 @Suite(.deadline)
 struct HandedFactsTests {
   private func facts(of files: InMemoryFileSystem, _ need: FactNeed) throws -> [[UInt64]] {

@@ -15,7 +15,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
   let fileSystem: any FileSystem
   let runner: Runner
   let progress: any ProgressSink
-  /// Keeps facts of the files for whoever goes on with the report; nil for none.
+  /// Caches hashes of rows and entries for a later comparison or repair.
   package var keeper: (any FactKeeper)?
 
   /// Prepares a check.

@@ -33,7 +33,9 @@ package final class HandedFacts: FactKeeper {
 
   package func beginLog(_ walk: WALWalk) { log.withLock { $0 = Log(hasher: LogHasher(walk)) } }
 
-  /// A check reads each segment by itself, so its steps count only while the segments are chained.
+  /// Hashes a step, and drops all entry hashes if the CRC chain breaks between two segments.
+  ///
+  /// A check decodes each segment separately, so it continues past such a break.
   package func take(_ step: DecoderStep, _ window: RawSpan, in segment: SegmentFile) {
     log.withLock { log in
       let record: DecodedRecord? = if case .record(let record) = step { record } else { nil }

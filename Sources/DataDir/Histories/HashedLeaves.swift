@@ -3,21 +3,21 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 
-/// The rows of the flawless leaves that a check has read, by page.
+/// The hashed rows of the undamaged leaf pages that a check has read, by page number.
 ///
-/// Such a leaf has the same rows whatever the check finds elsewhere. `RowPages` reads any other.
+/// Damage in other pages does not change these rows. `RowPages` reads all other leaves again.
 struct HashedLeaves: Sendable {
   /// A row, and whether its overflow pages are known to belong to its leaf.
   typealias Item = (row: HashedRow, isConfirmed: Bool)
 
-  /// A leaf.
+  /// The rows of one leaf page.
   struct Leaf: Sendable {
-    /// Its page, and its overflow pages.
+    /// The page numbers of the leaf, including its overflow pages.
     let pages: Range<UInt64>
     let items: ArraySlice<Item>
   }
 
-  /// One array for all rows would need its old memory, too, whenever it grows.
+  /// Rows are stored in chunks, because growing one large array copies it and raises peak memory.
   private static let chunkItemCount = 4_096
 
   private var numbers = Numbering()
@@ -46,7 +46,7 @@ struct HashedLeaves: Sendable {
 }
 
 extension HashedLeaves.Leaf {
-  /// Hashes the rows of a page; nil if it is no leaf of rows, or anything in it is in doubt.
+  /// Hashes the rows of a page; nil unless it is a leaf of bucket `key` with no sign of damage.
   init?(page number: UInt64, _ bytes: RawSpan, pageByteCount size: Int) {
     guard let header = PageHeader(ifValid: bytes), header.id.rawValue == number,
       header.flags == .leaf, Int(header.overflow) < bytes.byteCount / size,

@@ -20,7 +20,7 @@ struct LeafCheck {
   /// Position of the last item; nil if bytes follow it, so that the count may be wrong.
   private(set) var lastItem: Int?
   private let pageByteCount: Int
-  /// The size of the pieces of a page that reach the disk each by itself.
+  /// The size of a file system block; the blocks of one page can reach the disk separately.
   private var blockByteCount: Int { pageByteCount == .max ? .max : min(pageByteCount, 4_096) }
   /// Pages, counted from the first one of the leaf, with an item that is no row.
   private var spoiled: Set<Int> = []
@@ -84,7 +84,7 @@ struct LeafCheck {
     blocks(of: element).allSatisfy(confirmed.contains)
   }
 
-  /// Hashes the row of an item; in a damaged file, its value is searched for signs of that.
+  /// Hashes the row of an item; in a damaged file, also checks its value for lost writes.
   func row(_ element: LeafElement, in page: BoltPage, isDamaged: Bool) -> (HashedRow, KeyValueView)?
   {
     guard let (at, view) = Self.parse(element, in: page) else { return nil }
@@ -99,9 +99,9 @@ struct LeafCheck {
     return (row, view)
   }
 
-  /// Whether a value has a sector of zeros, or the header of a page that was there before.
+  /// Whether a value shows a lost write: a zeroed sector, or an old page header inside it.
   ///
-  /// A single zero is the ordinary end of many values.
+  /// One zero byte at the end does not count, because many healthy values end that way.
   private func isOverwritten(_ value: Range<Int>, in page: BoltPage) -> Bool {
     let (bytes, step) = (page.bytes, Self.sectorByteCount)
     let first = (value.lowerBound + step - 1) / step * step

@@ -76,7 +76,7 @@ enum RowEvidence {
       let (left, right, before, _) = pairs[position]
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
-      // A fork does not agree again. A bit may have flipped in a length, or before a backup was made.
+      // After a real fork, later rows differ too. If they agree, this may be a flipped bit.
       let hasSameSize = left.sum.byteCount == right.sum.byteCount
       let mayBeFlip = hasSameSize && pairs.count <= 2 && sameCount - before >= 8
       let isLikeDamage = isNear && hasSameSize || mayBeFlip

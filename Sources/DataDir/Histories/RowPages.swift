@@ -32,7 +32,7 @@ struct RowPages: Sendable {
   let damage: KnownDamage
   let runner: any WorkRunner
   var progress: any ProgressSink
-  /// Leaves that are not read again; a body gets their rows without fields and values.
+  /// Cached leaves, which are not read again; their rows come with hashes but without bytes.
   var known: HashedLeaves?
 
   /// Bytes of the pages that one thread hands to the other at a time.
@@ -145,7 +145,7 @@ struct RowPages: Sendable {
       // Later commits may have used the pages of an older root again.
       if case .page(let page, _) = event, damage.isRootLost, !page.isInline { isWhole = false }
       guard case .item(let page, _, let element) = event else { return }
-      // One flipped bit makes a bucket of a pair.
+      // One flipped flag bit can make a key-value pair look like a nested bucket.
       guard !element.isBucket else { return isWhole = false }
       let key = page.bytes.rawSpan.array(element.key)
       let value = page.bytes.rawSpan.array(element.value)
@@ -170,7 +170,7 @@ struct RowPages: Sendable {
     return leases
   }
 
-  /// Walks the rows; without known leaves, another thread reads the pages.
+  /// Walks bucket `key`; if no leaves are cached, a second thread reads ahead.
   ///
   /// - Returns: False if their bucket cannot be found.
   private func walkRows(
@@ -334,7 +334,9 @@ struct RowPages: Sendable {
     }
   }
 
-  /// Only where writes may be lost does it matter whose an overflow page is.
+  /// Returns the row; clears `overflows` if its overflow pages are known to belong to its leaf.
+  ///
+  /// That is needed only if the file is damaged or may have lost writes.
   private func trusted(_ item: HashedLeaves.Item) -> HashedRow {
     var row = item.row
     if item.isConfirmed, damage.isDamaged || damage.mayBeUnwritten { row.overflows = false }

@@ -55,7 +55,8 @@ struct UnservedRows {
       guard row.content.key != WrittenContent.emptyKey, !result.shows(row.content) else {
         return false
       }
-      // Revisions mean nothing in another history, unless they are beyond all of this database.
+      // Revisions of two histories cannot be compared. But a key counts as overwritten if the
+      // result has it at a revision above the last one of this database.
       let isOverwritten = result.newest[row.content.key]?.sum.main ?? 0 > database.lastRevision
       let isForeign =
         isRival && (row.isReached || isServed || !source.isOwn)

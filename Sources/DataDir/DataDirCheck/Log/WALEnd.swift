@@ -88,7 +88,7 @@ extension WALReport {
     let lastWrite: WALEnd.LastWrite =
       switch tail {
       case .torn: .unfinished
-      // A segment of zeros has no damaged write: the disk has lost all of them.
+      // A last segment without records has lost all its writes, which counts as a truncation.
       case .corrupt: isBehind && segments.last?.recordCount == 0 ? .complete : .damaged
       case .clean: entries.endsInHole ? .damaged : .complete
       }

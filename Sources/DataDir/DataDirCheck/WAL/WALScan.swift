@@ -17,7 +17,7 @@ package struct WALScan: Sendable {
   package let displayPrefix: String
   /// Entries up to this index count as mutations; nil counts none.
   package let consistentIndex: UInt64?
-  /// Is shown every step, in order; nil for none.
+  /// Receives every step of the WAL decoder, in order.
   var keeper: (any FactKeeper)?
 
   /// Prepares the check of a log directory.

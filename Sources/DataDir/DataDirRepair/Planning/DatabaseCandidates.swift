@@ -21,7 +21,8 @@ struct DatabaseCandidates {
 
   /// Returns the undamaged databases of the sources with the same log, the newest first.
   ///
-  /// The last resort are those of other hosts, and those that a damaged WAL could not check.
+  /// Two kinds are tried last. From another host, fetching single rows is cheaper than the whole
+  /// database. And a database beside a damaged WAL could not be checked against that WAL.
   func databasesOfPeers(asLastResort: Bool) throws -> [DatabaseChoice] {
     try databases(
       of: input.peers.filter { peer in

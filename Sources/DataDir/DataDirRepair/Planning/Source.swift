@@ -23,7 +23,7 @@ struct Source {
     (self.report, self.parts, self.relative) = (report, parts, relative)
   }
 
-  /// Whether its WAL has an error, or ends too early.
+  /// Whether the check found the WAL of this source to be corrupt or truncated.
   var isLogWrong: Bool {
     report.findings.contains { finding in
       finding.severity == .error && (finding.problem.layer == .wal || finding.has(.logEndsEarly))

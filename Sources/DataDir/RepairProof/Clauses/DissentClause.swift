@@ -178,7 +178,7 @@ struct DissentClause {
       && source.database?.path == database.path && source.database?.index == database.index
   }
 
-  /// Whether the operator gives a database up, and nothing shows its last put to be of this history.
+  /// Whether the operator discards this database, and its last put is not in the repaired history.
   private func isSetAside(_ database: DatabaseFacts) -> Bool {
     guard pool.claim.setsDatabaseAside, database.path == pool.own.database?.path,
       let row = database.newestPut

@@ -95,7 +95,7 @@ struct Overlap {
       || write.kind != .revocation && write.succeeds(at: write.expectedRevision ?? 0) != true
   }
 
-  /// Whether an alarm has refused any put in an entry.
+  /// Whether an alarm was active at an entry, so that etcd rejected its puts.
   func hasAlarm(at index: UInt64) -> Bool { alarms.last { $0.index < index }?.isRaised == true }
 
   private func live(_ position: Int?) -> HashedRow? {

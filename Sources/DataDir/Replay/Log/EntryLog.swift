@@ -22,7 +22,9 @@ package struct EntryLog: Sendable {
     self.files = files
   }
 
-  /// Finds out which entries are valid; from the report of a check, if that has found no damage.
+  /// Finds out which entries are valid.
+  ///
+  /// If the given report shows no damage before the last write, the WAL is not read again.
   ///
   /// - Throws: `FileError` if a segment cannot be read; damage is in the survey.
   /// - Complexity: O(bytes of all segments)
@@ -182,7 +184,7 @@ package struct EntryLog: Sendable {
     do { return try EntryPayload(decoding: data.rawSpan, type: type) } catch { return nil }
   }
 
-  /// The same, without decoding the request.
+  /// Reads an entry again, and returns its data undecoded; nil if its record is unreadable.
   func entry(at place: EntryPlace) throws(FileError) -> (type: EntryType, data: [UInt8])? {
     let file = try files.open(directory.segments[place.segment].path)
     let head = try file.bytes(at: place.offset, byteCount: FrameHeader.byteCount)

@@ -49,7 +49,7 @@ extension BoltWalk {
   /// Returns the index and compact revision of each root page; none if the tree is intact.
   ///
   /// It also notes the last row on an overflow page: without a root page there is no tree of rows,
-  /// and so no search for orphans. The keeper is shown all pages.
+  /// and so no search for orphans. The keeper receives the pages of this scan.
   mutating func rootsOfDamagedFile(_ runner: some WorkRunner, _ keeper: (any FactKeeper)?)
     throws(FileError) -> [RootMarks]
   {

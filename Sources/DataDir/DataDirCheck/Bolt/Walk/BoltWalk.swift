@@ -176,7 +176,7 @@ package struct WalkOptions: Sendable {
   var comparesRows = true
   /// What is kept of each row; needs `auditsRows`.
   var rowFacts = RowFacts.none
-  /// Is shown the leaves of bucket `key`; nil for none.
+  /// Receives the leaf pages of bucket `key`.
   var keeper: (any FactKeeper)?
   /// Rows above this main revision are left out, as if they had not been written yet.
   package var revisionMax = Int64.max

@@ -37,7 +37,7 @@ struct OrphanScan: Sendable {
   let runs: RevisionRuns
   /// Whether the last row of the tree is older than the compact revision.
   let endsEarly: Bool
-  /// Is shown each page that has its own number; nil for none.
+  /// Receives each page whose header has the right page number.
   var keeper: (any FactKeeper)?
 
   /// The result of scanning a range of pages.

@@ -21,7 +21,9 @@ package enum BoltEvent: Sendable {
 }
 
 extension BoltBrowser {
-  /// Returns the pages of a leaf that the caller has, none of which was seen; nil to have it read.
+  /// Returns the pages of a cached leaf, so that the walk skips them; nil to read the page.
+  ///
+  /// It must return nil if one of those pages was already visited.
   package typealias Pass = (PageID, _ depth: Int, _ seen: PageSet) -> Range<UInt64>?
 
   /// Walks the items of one bucket in key order.
@@ -39,7 +41,7 @@ extension BoltBrowser {
   ///   - bucket: Printable path of the bucket, for damage.
   ///   - seen: Pages that were read so far; a second reference to a page is damage and is not
   ///     followed.
-  ///   - pass: Is asked before a page is read; a leaf that it has gets no events.
+  ///   - pass: Called before a page is read; a leaf that it skips produces no events.
   ///   - body: Called with each event; returns false to stop.
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the pages and items; keeps a few pages and a stack of page numbers
