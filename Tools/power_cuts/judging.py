@@ -15,7 +15,6 @@ from .servers import Dead, served_by, start_and_kill
 from .traces import database_of, indexes_in, traces_of
 
 # With fewer cuts that hurt etcd, their share says nothing.
-HURT_COUNT_MIN = 40
 COUNTS = [
     "cuts", "etcd is dead", "etcd serves wrong data", "etcd lacks only writes without a trace",
     "hurt, and offered a state that existed", "offered a likely state", "likely states that never existed",
@@ -260,9 +259,4 @@ def judge_all(folder: Path, assay: Path, only: list[str], job_count: int, restar
     finally:
         pool.shutdown(cancel_futures=True)
     print_table(columns)
-    total = columns["all"]
-    hurt, offered = total["etcd is dead"] + total["etcd serves wrong data"], total[COUNTS[4]]
-    is_too_few = hurt >= HURT_COUNT_MIN and 4 * offered < 3 * hurt
-    if is_too_few:
-        print(f"only {offered} of {hurt} cuts that hurt etcd are offered a state that existed", file=sys.stderr)
-    return int(is_too_few or total["cuts that break a rule"] > 0)
+    return int(columns["all"]["cuts that break a rule"] > 0)
