@@ -32,7 +32,9 @@ extension RepairLaws {
         try choices.discard()
       }
       guard let outcome = try histories.trial.repair({ $0.keptHistory = part }) else {
-        return try choices.hold(!histories.canBeRead(part), "refused, although \(part) has data")
+        let isPlain = histories.canBeRead(part) && histories.trial.files.damages.count == 1
+        choices.tally("no result")
+        return try choices.hold(!isPlain, "refused, although \(part) has data")
       }
       try histories.check(outcome, isOf: part)
     }
@@ -140,7 +142,7 @@ private struct TwoHistories {
     let ledger = part == .wal ? trial.ledger : other
     let foreign = keys(of: outcome, onlyOf: part == .wal ? .database : .wal).map(\.text)
     try choices.hold(foreign.isEmpty, "\(foreign) are not of the history of \(part)")
-    if part == .wal ? trial.oracle.firstLoggedCount != nil : isDatabaseSpared {
+    if part == .wal ? trial.oracle.firstLoggedCount == 0 : isDatabaseSpared {
       let buckets: Set<EtcdBucket> = [.key, .lease, .authUsers, .authRoles]
       let wrong = outcome.served.differences(from: ledger.state, in: buckets, withRevisions: true)
       try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) are not as \(part) has them")

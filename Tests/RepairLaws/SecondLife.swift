@@ -117,7 +117,7 @@ struct SecondLife {
   /// Checks the keys that clients have read, if the WAL lost more writes than the server skipped.
   ///
   /// If the WAL was truncated, the repair must change no key. After other damage, it must name each
-  /// changed key as a loss, unless the new value is that of an unacknowledged put.
+  /// changed key as a loss.
   func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64, isTruncated: Bool)
     throws
   {
@@ -128,9 +128,7 @@ struct SecondLife {
     choices.tally("only the database has some revisions")
     choices.tally("and the result has other keys", if: !changed.isEmpty)
     let wrong = changed.filter { item in
-      isTruncated
-        || !outcome.losses.contains { $0.names(item) }
-          && unanswered[item]?.contains(outcome.served[item]?.bytes) != true
+      isTruncated || !outcome.losses.contains { $0.names(item) }
     }
     try choices.hold(wrong.isEmpty, "\(wrong.map(\.text)) are not as clients have read them")
   }
