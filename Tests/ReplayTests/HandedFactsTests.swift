@@ -11,9 +11,19 @@ import Testing
 /// Hashes that a check has cached must equal those from reading the files again.
 @Suite(.deadline)
 struct HandedFactsTests {
+  private func check(_ files: InMemoryFileSystem, _ need: FactNeed) throws -> TargetReport {
+    try Verifier(files, runner: SerialRunner()).verify("member", keepingFacts: need)
+  }
+
+  private func reader(_ report: TargetReport, on files: InMemoryFileSystem) throws -> SourceReader {
+    try #require(try SourceReader(report, on: files, progress: SilentProgress()))
+  }
+
   private func facts(of files: InMemoryFileSystem, _ need: FactNeed) throws -> [[UInt64]] {
-    let report = try Verifier(files, runner: SerialRunner()).verify("member", keepingFacts: need)
-    let source = try #require(try SourceReader(report, on: files, progress: SilentProgress()))
+    try facts(of: try reader(try check(files, need), on: files))
+  }
+
+  private func facts(of source: SourceReader) throws -> [[UInt64]] {
     let (found, log) = (try source.rows(), try source.log())
     let rows = found.rows.map { row -> [UInt64] in
       let flags = [row.isReached, row.isOfOldTree, row.isTouched, row.overflows, row.isRefuted]
@@ -34,6 +44,32 @@ struct HandedFactsTests {
       let isSame = try facts(of: files, need) == read
       #expect(isSame, "\(damage), \(need)")
     }
+  }
+
+  @Test(arguments: RealDirectory.all)
+  func `what a check has handed on is not read again`(real: RealDirectory) throws {
+    let files = try real.files()
+    let (read, report) = (try facts(of: files, .never), try check(files, .always))
+    let (path, rows) = ("member/snap/db", try files.rows())
+    let size = try DatabaseFile(try files.open(path), name: "db").pageByteCount
+    var database = try #require(files.files[path])
+    let leaf = Int(rows[rows.count / 2].page) * size
+    database.replaceSubrange(leaf..<leaf + size, with: repeatElement(0, count: size))
+    files.set(path, database)
+    for segment in files.files.keys where segment.hasSuffix(".wal") { files.set(segment, []) }
+    let isSame = try facts(of: try reader(report, on: files)) == read
+    #expect(isSame)
+  }
+
+  @Test func `no entry is handed on if a segment does not continue the checksums`() throws {
+    let files = try #require(RealDirectory.all.first).files()
+    let first = try #require(files.files.first { $0.key.hasSuffix(".wal") })
+    let second = "member/wal/0000000000000001-0000000000010000.wal"
+    files.set(second, first.value)
+    try expectSameFacts(files, "a segment twice")
+    let report = try check(files, .always)
+    for segment in [first.key, second] { files.set(segment, []) }
+    #expect(try reader(report, on: files).log().entries.isEmpty)
   }
 
   @Test(arguments: RealDirectory.all)

@@ -106,7 +106,7 @@ extension ReplayContext {
     for number in searches.map(\.writes).merged().joined()
     where lost.writes.indices.contains(Int(number) - 1) {
       let (index, place) = lost.writes[Int(number) - 1]
-      guard let data = try log.entry(at: place)?.data else { continue }
+      guard let data = try log.entry(at: place)?.data else { throw UnexpectedEntries() }
       for position in finds.indices where finds[position].search.writes.contains(number) {
         finds[position].take(data.rawSpan, index, place)
       }
