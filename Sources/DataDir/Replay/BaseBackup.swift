@@ -6,7 +6,7 @@ internal import EtcdMessages
 package import Histories
 internal import SchemaFormat
 
-/// A backup on which a member's WAL can be replayed, to check the member's database.
+/// A backup or an older copy on which a member's WAL can be replayed, to check its database.
 ///
 /// A purged WAL alone cannot be replayed, and a compaction removes the signs of a lost write. With
 /// such a backup, the check is almost as strict as with a WAL that starts at index 1.
@@ -46,8 +46,7 @@ package struct BaseBackup: Sendable {
       guard let index = source.consistentIndex, index < applied, index + 1 >= first else {
         return false
       }
-      return try source.layout.kind != .dataDir && !source.isFar && source.damage.hasWholeTree
-        && !source.mayBeAhead(in: own.log())
+      return try !source.isFar && source.damage.hasWholeTree && !source.mayBeAhead(in: own.log())
     }
     guard !hasPeer,
       let oldest = backups.min(by: { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }),
