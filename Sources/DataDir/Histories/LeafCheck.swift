@@ -148,7 +148,8 @@ struct LeafCheck {
     do {
       let at = try RevisionKey(parsing: page.bytes.rawSpan.extracting(element.key))
       let view = try KeyValueView(decoding: page.bytes.rawSpan.extracting(element.value))
-      // A restore with `--bump-revision` writes a row without a key.
+      // Only the empty row that `--bump-revision` writes has no key.
+      guard !view.key.isEmpty || element.value.isEmpty else { return nil }
       let isBare = at.isTombstone || element.value.isEmpty
       // No transaction has as many changes.
       guard (0...Int64(Int32.max)).contains(at.revision.sub) else { return nil }

@@ -21,7 +21,9 @@ extension RowAudit {
     // `snapshot restore --bump-revision` writes a row without a key at the revision that it
     // compacts. Later compactions keep it, as the newest row of the empty key.
     if key.byteCount == 0, row.modRevision == 0, row.main <= boundary, row.version == 0 { return }
-    if row.modRevision != row.main {
+    if key.byteCount == 0 {
+      add(.rowChain, row, key: key, observed: "a put without a key", expected: "a key")
+    } else if row.modRevision != row.main {
       add(
         .modRevision,
         row,
