@@ -158,7 +158,7 @@ struct ForeignRowSearch {
   private func leastRevisionCount(after first: UInt64, through last: UInt64) -> Int {
     let certain = log.writes.filter { write in
       write.index > first && write.index <= last && mayCount(write)
-        && write.succeeds(at: -1) == true
+        && write.isUnconditional
     }
     let count = Set(certain.map(\.index)).count
     return mayRefuse ? max(0, min(count, Set(certain.map(\.content.key)).count) - countMin) : count

@@ -37,18 +37,6 @@ enum RowEvidence {
     return distance > 8 && distance - 8 > max(first, second) - min(first, second)
   }
 
-  /// Whether a member without a WAL and another source have values that no flipped bit explains.
-  private static func isOtherWrite(_ rows: (source: SourceReader, row: HashedRow)...) throws -> Bool
-  {
-    guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),
-      try rows.contains(where: {
-        try $0.source.layout.kind == .dataDir && $0.source.log().entries.isEmpty
-      })
-    else { return false }
-    let values = try rows.map { try $0.source.pair(of: $0.row)?.value ?? [] }
-    return zip(values[0], values[1]).count { $0 != $1 && $0 != 0 && $1 != 0 } > 1
-  }
-
   /// Compares the rows that two databases have at the same revisions.
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
@@ -72,7 +60,7 @@ enum RowEvidence {
       ContentTable(pairs.isEmpty ? [] : try source.log().writes[...], onlyPuts: false)
     }
     let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
-    let fork = try pairs.indices.first { position in
+    let fork = pairs.indices.first { position in
       let (left, right, before, _) = pairs[position]
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
@@ -89,9 +77,6 @@ enum RowEvidence {
         row.isReached || rows.copies(at: row.revision).count == 1
       }
       let count = pairs.count - position
-      if areSound, before == sameCount, try isOtherWrite((one, left), (other, right)) {
-        return true
-      }
       return areProven
         || !isLikeDamage && (areSound || areOnly && left.content.key != right.content.key)
         || count >= 3 && count > sameCount - before

@@ -67,8 +67,7 @@ extension Difference {
         HashedLoss(kind: kind, subject: .bucket(bucket), names: bucket == .auth ? [] : names)
       )
     }
-    let touched = HashedLoss(kind: .doubtful, subject: .keptRows(.damagedPage), keys: touchedKeys)
-    return losses + (touchedKeys.isEmpty ? [] : [touched])
+    return losses
   }
 
   /// A row was served once; an entry may have been refused.

@@ -33,8 +33,6 @@ package struct Difference {
   package private(set) var changes: [Change] = []
   /// The leases, users and roles, and the setting whether auth is on.
   package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
-  /// Hashes of the keys that are served from a row which damage has touched.
-  package private(set) var touchedKeys: Set<UInt64> = []
   /// The keys that the member's database has otherwise, if that may be a foreign one.
   private(set) var replacedKeys: HashedLoss?
   /// Whether all missing entries are known to come after the last entry of the result.
@@ -61,7 +59,6 @@ package struct Difference {
     names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
-    touchedKeys = rows.touchedKeys
     guard let own = sources.first?.database,
       result.mayBeForeign(sources[0])
         || own.contradiction != nil && proof.outcome(of: .link) != .holds
@@ -124,8 +121,6 @@ struct ServedState {
   let isExact: Bool
   /// Whether the operator has given up the member's database.
   let setsDatabaseAside: Bool
-  /// What its entries put.
-  let puts: ContentTable
   var revision: Int64 { proof.lastRevision }
 
   init(_ claim: Claim, _ proof: Proof) {
@@ -137,7 +132,6 @@ struct ServedState {
     }
     isExact =
       doubtedBases.isEmpty && [.base, .link, .run].allSatisfy { proof.outcome(of: $0) == .holds }
-    puts = ContentTable(proof.entries.writes, onlyPuts: true)
     setsDatabaseAside = claim.setsDatabaseAside
   }
 

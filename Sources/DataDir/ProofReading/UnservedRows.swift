@@ -7,7 +7,6 @@ internal import SchemaFormat
 /// Finds the keys whose newest row in a source a result does not serve.
 struct UnservedRows {
   private let result: ServedState
-  private let databases: [DatabaseFacts]
   /// The databases of the result's history, each with the newest row of each key.
   private let trees: [(database: DatabaseFacts, newest: NewestRows)]
   /// Whether the result begins with a further database that nothing ties to the member.
@@ -18,7 +17,7 @@ struct UnservedRows {
 
   init(_ result: ServedState, in sources: [SourceFacts]) {
     let trusted = sources.filter(result.isTrusted)
-    (self.result, databases) = (result, sources.compactMap(\.database))
+    self.result = result
     trees = trusted.compactMap(\.database).map { ($0, Self.newestRows(of: $0)) }
     hasForeignBase = sources.filter { !$0.isOwn }.flatMap {
       [$0.path, $0.database?.path ?? $0.path]
@@ -45,9 +44,10 @@ struct UnservedRows {
     let newest =
       trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
     let isRival = result.isRival(source)
-    // Clients may have read any row of a member's foreign database. A consistent index that is
-    // too low does not make a database foreign: its rows match its WAL.
-    let mayBeForeign = ![nil, .indexBehindRows].contains(database.contradiction)
+    // Clients may have read any row of a member's foreign database. A low consistent index or pages
+    // of different commits contradict the WAL too, but do not make a database foreign.
+    let mayBeForeign =
+      ![nil, .indexBehindRows].contains(database.contradiction) && !database.hasLostWrites
     let isServed = source.isOwn && (mayBeForeign || result.setsDatabaseAside)
     let shared =
       isServed ? 0 : database.rows.last { $0.isPut && result.proof.rows.has($0) }?.sum.main ?? 0
@@ -72,17 +72,6 @@ struct UnservedRows {
     }
     return changed.map { ($0.content.key, $0.sum.main) }
       + deleted.map { ($0.content.key, database.revision) }
-  }
-
-  /// The served keys of whose row no entry and no page has a copy without damage.
-  var touchedKeys: Set<UInt64> {
-    let touched = databases.flatMap {
-      $0.rows.filter { !$0.isIntact && $0.isSame(as: result[$0.content.key]) }
-    }
-    let rows = touched.filter { row in
-      !result.puts.contains(row.content) && !databases.contains { $0.hasIntact(row) }
-    }
-    return Set(rows.map(\.content.key))
   }
 
   /// Whether the result has the same write; if nothing tells which is damaged, the proof says so.

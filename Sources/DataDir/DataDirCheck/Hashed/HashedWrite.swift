@@ -47,6 +47,9 @@ package struct HashedWrite: BitwiseCopyable, Sendable {
       ? nil : true
   }
 
+  /// Whether it depends on no row and no lease.
+  package var isUnconditional: Bool { succeeds(at: -1) == true }
+
   /// Whether it deletes keys that it does not name.
   package var isWide: Bool { kind == .range || kind == .revocation }
 

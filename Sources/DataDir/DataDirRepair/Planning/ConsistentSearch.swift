@@ -67,12 +67,6 @@ struct ConsistentSearch {
   private func replayProposals(trustsDatabase: Bool) throws -> [Proposal] {
     var proposals: [Proposal] = []
     var views: [(RelatedSources, any FileSystem)] = [(related, input.fileSystem)]
-    // The last state of all sources may be that of another history.
-    if related.logs.count > 1 {
-      let shown = related.relatives.filter(\.relation.sharesLog).map(\.source)
-      let fewer = shown.count + 1 < related.logs.count && !shown.isEmpty ? [shown, []] : [[]]
-      views += try fewer.map { (try RelatedSources(related.own, $0), input.fileSystem) }
-    }
     if trustsDatabase, let older, let report = older.report {
       let view = ChangedView(base: input.fileSystem, changes: older.changes)
       let own = try SourceReader(report, on: view, progress: input.progress)
@@ -91,20 +85,6 @@ struct ConsistentSearch {
         trustsDatabase: trustsDatabase
       )
       proposals.append((end.revision, { try states.plan(keeping: state, on: files) }))
-      // After an entry that `--force-new-cluster` has dropped, the WAL alone proves no state.
-      guard let dropped = input.parts.wal?.entries.droppedByForce.first?.firstIndex else {
-        continue
-      }
-      let before = EarlierState(
-        at: .index(dropped - 1),
-        of: related,
-        trustsDatabase: trustsDatabase
-      )
-      if let keys = try ifReached({ try before.position(in: files, progress: input.progress) }) {
-        proposals.append(
-          (keys.revision, { try states.plan(keeping: before, on: files) })
-        )
-      }
     }
     return proposals
   }

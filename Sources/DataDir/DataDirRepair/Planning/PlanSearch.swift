@@ -101,14 +101,6 @@ struct PlanSearch {
     if goal.moment != .end {
       let state = EarlierState(at: goal.moment, of: related)
       try consider { try StateProposals($0).plan(keeping: state, on: $0.input.fileSystem) }
-      if least?.losses.contains(where: { $0.subject == .keptRows(.disputed) }) == true {
-        let state = EarlierState(at: goal.moment, of: related, trustsDatabase: false)
-        try consider { proposals in
-          try ifReached {
-            try StateProposals(proposals).plan(keeping: state, on: proposals.input.fileSystem)
-          }
-        }
-      }
       return least ?? input.refused(refusal ?? .noDatabase(nil))
     }
     guard !MembershipChange(input).changesMembers, needsNoRepair, input.choice == nil else {
@@ -175,8 +167,7 @@ struct PlanSearch {
     case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
     case .cutEntries(_, let path): related.relatives.contains { $0.source.path == path }
     case .unusedSource(let path): !loss.keys.isEmpty || report.digests.contains { $0.path == path }
-    case .bucket: loss.kind != .mayBeLost || !loss.keys.isEmpty
-    case .keptRows: true
+    case .bucket, .keptRows: true
     case _: doubtsFiles || !loss.keys.isEmpty
     }
   }
@@ -366,13 +357,7 @@ struct PlanSearch {
       {
         try plan.compact()
       }
-      guard let least else { return self.least = plan }
-      // Old snapshots and segments would go on showing the entries that are lost.
-      let leavesMarks =
-        try least.log == nil && plan.log != nil && least.losses.contains(where: \.isOfEntries)
-        && input.pool.all()[0].snapshotIndex > plan.log?.lastIndex ?? 0
-        && least.losses == plan.losses
-      if leavesMarks || ranking.prefers(plan, to: least) { self.least = plan }
+      if least.map({ ranking.prefers(plan, to: $0) }) ?? true { least = plan }
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason
     }

@@ -17,7 +17,9 @@ struct BaseClause {
 
   init(_ pool: Pool) { self.pool = pool }
 
-  func objections() -> [Objection] {
+  func objections() -> [Objection] { firstState() + touchedRows() }
+
+  private func firstState() -> [Objection] {
     if case .empty = pool.claim.base, pool.run.isFounding, isEmpty, reachesNamedRevisions {
       return []
     }
@@ -27,9 +29,8 @@ struct BaseClause {
     let copies = [(database, Int64.max)] + pool.sources.compactMap { copy($0, beside: source) }
     var found = pool.isBaseUnchanged ? [] : rows(copies)
     found += contradiction(of: database)
-    // In a tree with pages of different commits, only the rows show that the root is the right one.
-    let hasLastRow = start.rows.last.map(database.hasIntact) ?? true
-    let isRootRight = found.isEmpty && hasLastRow || !database.spans.isEmpty
+    // After lost writes, the root page may be of any earlier commit, even of one before a restore.
+    let isRootRight = !database.spans.isEmpty || found.isEmpty && !database.hasLostWrites
     found += buckets(of: database, isRootRight ? copies : Array(copies.dropFirst()))
     return found + overflowingRows(of: database, copies)
       + (found.isEmpty ? oldLeaves(of: database, copies) : [])
@@ -204,10 +205,9 @@ struct BaseClause {
   /// revision there is no count, so none may have been refused.
   private func isAccountedFor(_ revisions: ClosedRange<Int64>) -> Bool {
     let (overlap, before) = (pool.overlap, revisions.lowerBound - 1)
-    let isFirst = before == 1 && pool.run.isFounding && pool.run.entry(at: start.index) != nil
-    guard let low = isFirst ? 0 : overlap.maker(of: before)?.index,
-      before > start.compaction || isFirst
-    else { return false }
+    guard before > start.compaction, let low = overlap.maker(of: before)?.index else {
+      return false
+    }
     let last = min(revisions.upperBound, start.revision)
     let makers = stride(from: revisions.lowerBound, through: last, by: 1).map(overlap.maker)
     guard makers.allSatisfy({ $0?.isExact == true }) else { return false }
@@ -229,18 +229,33 @@ struct BaseClause {
 
   // MARK: Doubts
 
+  /// A row that any source shows as damaged needs a second copy, also if the base passes its check.
+  private func touchedRows() -> [Objection] {
+    let databases = pool.sources.compactMap(\.database)
+    let rows = databases.flatMap { $0.rows.filter { !$0.isIntact } }
+    return doubt(.damagedPage, about: rows, unlessIn: databases)
+  }
+
   /// An overflow page has no header, so after lost writes only an entry or a copy proves it.
   private func overflowingRows(of database: DatabaseFacts, _ copies: [Copy]) -> [Objection] {
-    guard database.hasLostWrites else { return [] }
-    let logged = ContentTable(pool.own.log?.writes[...] ?? [])
-    let rows = database.rows.filter { row in
-      row.overflows && row.isSame(as: pool.served[row.content.key])
-        && !pool.puts.contains(row.content)
-        && !logged.contains(row.content)
-        && !copies.dropFirst().contains { $0.database.hasIntact(row) }
+    let rows = database.hasLostWrites ? database.rows.filter(\.overflows) : []
+    return doubt(.unwritten, about: rows, unlessIn: copies.dropFirst().map(\.database))
+  }
+
+  /// Objects to the rows that the result serves, unless an entry or an intact copy has their bytes.
+  private func doubt(
+    _ kind: DataLoss.Doubt,
+    about rows: [HashedRow],
+    unlessIn copies: [DatabaseFacts]
+  )
+    -> [Objection]
+  {
+    lazy var logged = ContentTable(pool.own.log?.writes[...] ?? [], onlyPuts: true)
+    let unproven = rows.filter { row in
+      row.isSame(as: pool.served[row.content.key]) && !pool.puts.contains(row.content)
+        && !logged.contains(row.content) && !copies.contains { $0.hasIntact(row) }
     }
-    return rows.isEmpty
-      ? [] : [Objection(.unwritten, about: Set(rows.map(\.content.key)))]
+    return unproven.isEmpty ? [] : [Objection(kind, about: Set(unproven.map(\.content.key)))]
   }
 
   /// After lost writes, a stale leaf page looks compacted; only a second database rules it out.

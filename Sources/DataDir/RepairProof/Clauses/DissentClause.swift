@@ -63,22 +63,18 @@ struct DissentClause {
     guard pool.claim.result.isAlone, !pool.claim.setsLogAside,
       let log = pool.own.log, let end = log.entries.last?.index
     else { return [] }
-    let isOwn = pool.claim.base.source?.path == pool.own.path
-    // Another database may be from before a restore or a rollback, unless the WAL was only cut. Then
-    // neither a compaction nor a refusal explains a missing put.
-    let isStrict = !isOwn && (!log.isTruncated || log.restoreIndex != nil)
     var puts = EarlierPuts(
       log,
       upTo: pool.own.settledIndex,
       start.rows,
-      compaction: isStrict ? 0 : start.compaction
+      compaction: start.compaction
     )
-    // A put that may have been refused may also be missing because the base has another history.
-    if isStrict || !log.isTruncated { puts.mayRefuse = false }
-    // A truncated WAL is no evidence against the database beside it.
-    if log.isTruncated, isOwn {
+    if log.isTruncated {
       puts.lastLoggedRevision =
         start.revision - Int64(clamping: start.index - min(end, start.index))
+    } else {
+      // Without a cut, a missing put may show another history, even if etcd could have refused it.
+      puts.mayRefuse = false
     }
     guard end < start.index, !pool.sharesEntry(pool.claim.base.source?.log),
       let first = puts.firstMissingIndex
@@ -154,7 +150,7 @@ struct DissentClause {
       let isAffected =
         keys.contains(write.content.key) || write.index > index || own.revision != moment.revision
       return hasFailed && isAffected && write.expectedRevision != 1 && !write.isWide
-        && write.succeeds(at: -1) != true && !pool.served.shows(write.content)
+        && !write.isUnconditional && !pool.served.shows(write.content)
         && (unexplained.contains(write.index) || pool.run.entry(at: write.index)?.term ?? 0 > term)
     }
     guard let first = failed.first?.index, let last = failed.last?.index else { return [] }
@@ -222,16 +218,11 @@ struct DissentClause {
     let compacted = LiveKeys(rows.isEmpty ? [] : history.rows, at: start.compaction)
     let peers = pool.sources.filter { pool.sharesEntry($0.log) && pool.conflict(of: $0) == nil }
       .compactMap(\.database).filter { $0.contradiction == nil && $0.path != database.path }
-    // Nothing in a tombstone repeats its revision, so in a broken tree it may have another one.
-    let lacked =
-      database.isWhole ? [] : history.rows.filter { $0.isTombstone && !database.rows.has($0) }
-    let displaced = Set(lacked.map(\.content))
     return rows.filter { row in
       row.isReadable && row.sum.main <= pool.revision
         && row.content.key != WrittenContent.emptyKey
         && !history.rows.has(row) && !isSuperseded(row, in: compacted, peers)
         && !isDamagedCopy(row, unless: logged) && !database.changedRows.has(row)
-        && !(row.isTombstone && displaced.contains(row.content))
     }
   }
 

@@ -55,32 +55,16 @@ struct LinkClause {
   }
 
   /// Whether the member's own files are of this history, or the others decide what that is.
+  ///
+  /// A restore begins a new WAL on the rows of a backup, so all histories that go on from that backup
+  /// share these rows. Only the member's own WAL can show which later rows are of its history.
   private var isOfMember: Bool {
-    (pool.claim.base.source?.isOwn == true || pool.isOfHistory(pool.own)) && !mayBeAbandoned
-      || logs.areOthersEnough
-  }
-
-  /// Whether the result may continue a history that the member left when it was restored.
-  ///
-  /// That is the original one, or that of another restore: all have the rows of the backup. So if
-  /// its WAL has no part in the run, only a WAL that has written its last row ties it to later ones.
-  ///
-  /// Every revision needs a raft entry. So a consistent index below the revision shows a restore, and
-  /// then the base must show one, too. A database that is older than a snapshot may hide a restore.
-  private var mayBeAbandoned: Bool {
-    // A restore begins a new log, so no WAL from a bootstrap continues it.
-    if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) {
-      return true
-    }
-    guard !isOfRun(pool.own.log), let own = pool.own.database,
-      let index = own.index, pool.history.rows.last?.sum.main ?? 0 > own.revision
-    else { return false }
-    let isTied = pool.sources.contains { source in
-      pool.isOfHistory(source)
-        && source.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
-    }
-    let mayBeRestored = index < pool.own.snapshotIndex || Int64(clamping: index) < own.revision - 1
-    return !isTied || mayBeRestored && Int64(clamping: start.index) >= start.revision - 1
+    if logs.areOthersEnough { return true }
+    let isRestored = pool.own.log?.restoreIndex != nil
+    if isRestored, pool.run.pieces.contains(where: \.log.isFounding) { return false }
+    if isOfRun(pool.own.log) { return true }
+    let lastRevision = pool.history.rows.last?.sum.main ?? 0
+    return pool.isOfHistory(pool.own) && lastRevision <= pool.own.database?.lastRevision ?? 0
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
@@ -102,11 +86,9 @@ struct LinkClause {
       start.index + 1 < piece.indexes.lowerBound
         && piece.indexes.lowerBound <= piece.log.repairedIndex
     }
-    guard !crossesRepair else { return isConfirmedByMember }
-    let isLeftover = base.isOwn && base.path != pool.own.path && pool.isOfHistory(pool.own)
-    if isCurrent, isOfRun(base.log) || isLeftover { return true }
-    return start.index > pool.repairedIndex
-      && (overlaps(database) || isConfirmedByMember || isConfirmedBesideRun)
+    guard !crossesRepair else { return false }
+    if isCurrent, isOfRun(base.log) { return true }
+    return start.index > pool.repairedIndex && (overlapsRun || isConfirmedByMember)
   }
 
   /// Whether a WAL supplies entries to the run, or shares an entry with it.
@@ -114,45 +96,28 @@ struct LinkClause {
     pool.run.pieces.contains { $0.log.path == log?.path } || pool.sharesEntry(log)
   }
 
-  /// Whether the run has written the newest row of the base, and no write around those rows is
-  /// unexplained.
+  /// Whether the run has written the newest row of the base, and all later entries are explained.
   ///
-  /// Between two revisions, their numbers show that nothing was written. After the last one, so
-  /// does a term that has not changed: no copy goes on from there without an election.
-  private func overlaps(_ database: DatabaseFacts) -> Bool {
-    guard let row = start.rows.last(where: \.isPut),
-      pool.run.writes[0...start.index].contains(where: {
-        $0.content == row.content && !pool.overlap.hasAlarm(at: $0.index)
-      })
-    else { return false }
-    let (overlap, makers) = (pool.overlap, pool.overlap.makers)
-    let isOneTerm =
-      database.term != nil
-      && database.term == makers.first.flatMap { pool.run.entry(at: $0.index)?.term }
-    return overlap.noOps.allSatisfy { noOp in
-      noOp.isExplained == true
-        || makers.last?.index ?? .max < noOp.index
-          && (isOneTerm || noOp.index < makers.first?.index ?? 0)
+  /// Between two revisions, their numbers show that nothing was written.
+  private var overlapsRun: Bool {
+    let overlap = pool.overlap
+    guard let row = start.rows.last(where: \.isPut) else { return false }
+    let isWritten = pool.run.writes[0...start.index].contains {
+      $0.content == row.content && !overlap.hasAlarm(at: $0.index)
     }
+    let (first, last) = (overlap.makers.last?.index ?? .max, overlap.makers.first?.index ?? 0)
+    return isWritten
+      && overlap.noOps.allSatisfy { $0.isExplained == true || first < $0.index && $0.index < last }
   }
 
-  private var isConfirmedByMember: Bool { isConfirmed(by: pool.own) }
-
-  private var isConfirmedBesideRun: Bool {
-    pool.sources.contains { source in pool.sharesEntry(source.log) && isConfirmed(by: source) }
-  }
-
-  /// Whether the tree of a source has a row of the base, and the revisions that the run makes of it.
-  private func isConfirmed(by source: SourceFacts) -> Bool {
-    guard let tree = source.database, tree.contradiction == nil, !source.hasNoRowOfItsLog,
-      pool.claim.base.source?.path != source.path
+  /// Whether the member's tree has a row of the base, and one that the run makes of that base.
+  private var isConfirmedByMember: Bool {
+    guard let tree = pool.own.database, tree.contradiction == nil, !pool.own.hasNoRowOfItsLog,
+      pool.claim.base.source?.path != pool.own.path
     else { return false }
     let shared = tree.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
-    let isLevel =
-      source.isOwn && tree.showsEnd && isOfRun(source.log)
-      && tree.index.flatMap { pool.history.moments[$0]?.revision } == tree.revision
-    return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
-      && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
+    guard let first = shared.first?.sum.main, let last = shared.last?.sum.main else { return false }
+    return (first <= start.revision || start.rows.isEmpty) && last > start.revision
   }
 
   /// Any key of the result may be foreign, and any key of the member may be missing.

@@ -69,8 +69,7 @@ struct EarlierPuts {
       if let position, isLast, rows[position].sum.main <= lastLoggedRevision ?? .max {
         compactedCount = 0
       }
-      // No key has revision -1, so only a put without a condition and a lease passes.
-      guard put.succeeds(at: -1) == true else { continue }
+      guard put.isUnconditional else { continue }
       end = position ?? end
       if position == nil {
         found.append(put)

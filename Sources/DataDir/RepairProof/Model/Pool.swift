@@ -106,12 +106,7 @@ final class Pool {
     guard let theirs = source.log.flatMap(run.firstConflict), let ours = run.entry(at: theirs.index)
     else { return nil }
     let index = theirs.index
-    // Its commit index is about the later entries, if it has those of the run behind a hole.
-    let isReplaced =
-      source.log?.entries.after(index).contains { $0.isUnique && run.has($0) } == true
-    if theirs.term < ours.term, index > source.settledIndex || isReplaced {
-      return .overwritten(from: index)
-    }
+    if theirs.term < ours.term, index > source.settledIndex { return .overwritten(from: index) }
     let isSettled =
       index <= start.index
       || all.contains {
@@ -132,16 +127,13 @@ final class Pool {
   var repairedIndex: UInt64 { own.log?.repairedIndex ?? 0 }
 
   /// Whether a source is shown to be of this history: it shares an entry with the run, or the
-  /// history has its newest row or its last put.
+  /// history has its newest put.
   func isOfHistory(_ source: SourceFacts) -> Bool {
     if source.path == claim.base.source?.path || source.log?.path == run.pieces.last?.log.path ?? ""
       || sharesEntry(source.log)
     {
       return true
     }
-    if let row = source.database?.newestPut, history.rows.has(row) { return true }
-    guard let put = source.log?.writes.last(where: { $0.kind == .put }) else { return false }
-    return history.rows.contains { $0.content == put.content }
+    return source.database?.newestPut.map(history.rows.has) == true
   }
-
 }
