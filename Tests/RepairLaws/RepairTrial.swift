@@ -210,10 +210,8 @@ struct RepairTrial {
       try carryOut(plan, on: disk)
       isRepaired = true
     }
-    // With this warning, `repair` prints "not proven". Undamaged files still count as whole.
-    let isDoubted =
-      files.files != cluster.files
-      && plan.report.findings.contains { $0.problem == .outcomesUnknown }
+    // With such a warning, `repair` prints "not proven". Undamaged files still count as whole.
+    let isDoubted = files.files != cluster.files && !plan.doubts.isEmpty
     return Outcome(
       served: try server.serve(disk),
       grade: isRepaired ? plan.proof?.grade ?? .unproven : isDoubted ? .unproven : .whole,

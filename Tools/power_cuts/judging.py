@@ -126,7 +126,9 @@ class Trial:
             if "served" not in self.facts:
                 self.faults.append(f"dead: nothing to repair, and etcd says {self.facts['death']}")
                 return False
-            return self.judge_most_data(State.from_json(self.facts["served"]), [])
+            # A doubt says that any key may be wrong.
+            declared = [{"revisions": [{"first": 2}]}] if plan.get("doubts") else []
+            return self.judge_most_data(State.from_json(self.facts["served"]), declared)
         if plan and not result.exists():
             plan = self.repair(data, "--output", result, "--accept-loss")
         if not result.exists():

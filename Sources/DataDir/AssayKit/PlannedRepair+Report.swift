@@ -25,8 +25,8 @@ extension PlannedRepair {
       let path = shown(plan.path)
       guard plan.report.kind == .dataDir else { return ["nothing to repair: \(path) has no error"] }
       let outlook = obstacle ?? "etcd starts on \(path) and serves everything"
-      let doubts = plan.report.findings.filter { $0.problem == .outcomesUnknown }.map {
-        "not proven: \($0.observed); `assay verify` says what that may mean"
+      let doubts = plan.doubts.map {
+        "not proven: that all keys are right. `assay verify` warns: \($0.title)"
       }
       return ["nothing to repair: \(outlook)"] + doubts + quorumLines
     case .refused(let refusal):
@@ -114,7 +114,9 @@ extension PlannedRepair {
     writer.field("path", plan.path)
     writer.strings("unused", plan.unusedPaths)
     switch plan.verdict {
-    case .sound: writer.field("verdict", "sound")
+    case .sound:
+      writer.field("verdict", "sound")
+      if !plan.doubts.isEmpty { writer.strings("doubts", plan.doubts.map(\.name)) }
     case .refused(let refusal):
       writer.field("verdict", "refused")
       writer.field("reason", refusal.reason)

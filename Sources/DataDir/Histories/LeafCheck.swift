@@ -92,10 +92,11 @@ struct LeafCheck {
     let start = element.value.lowerBound
     row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
     row.overflows = !page.isInline && element.value.upperBound > blockByteCount
+    let value = start + view.value.lowerBound..<start + view.value.upperBound
+    // A flipped bit in a tag leaves a field twice, or one that etcd does not know.
+    let hasStrayBytes = view.encodedByteCount != element.value.count
     row.isTouched =
-      isSpoiled(element)
-      || isDamaged
-        && isOverwritten(start + view.value.lowerBound..<start + view.value.upperBound, in: page)
+      isSpoiled(element) || isDamaged && (hasStrayBytes || isOverwritten(value, in: page))
     return (row, view)
   }
 
@@ -158,5 +159,17 @@ struct LeafCheck {
     } catch {
       return nil
     }
+  }
+}
+
+extension KeyValueView {
+  /// The size of a row with these fields; etcd leaves out those that are zero or empty.
+  fileprivate var encodedByteCount: Int {
+    func ofNumber(_ number: Int64) -> Int {
+      number == 0 ? 0 : 1 + varintByteCount(UInt64(bitPattern: number))
+    }
+    func ofBytes(_ range: Range<Int>) -> Int { ofNumber(Int64(range.count)) + range.count }
+    return ofBytes(key) + ofNumber(createRevision) + ofNumber(modRevision) + ofNumber(version)
+      + ofBytes(value) + ofNumber(lease)
   }
 }

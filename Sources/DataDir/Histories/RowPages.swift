@@ -329,7 +329,7 @@ struct RowPages: Sendable {
   private func read(_ element: LeafElement, in page: BoltPage, _ leaf: LeafCheck)
     -> (HashedRow, KeyValueView)?
   {
-    leaf.row(element, in: page, isDamaged: damage.isDamaged).map {
+    leaf.row(element, in: page, isDamaged: damage.isDamaged || damage.hasWrongRows).map {
       (trusted(($0, leaf.confirms(element))), $1)
     }
   }

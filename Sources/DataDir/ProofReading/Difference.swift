@@ -59,10 +59,11 @@ package struct Difference {
     names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
-    guard let own = sources.first?.database,
-      result.mayBeForeign(sources[0])
-        || own.contradiction != nil && proof.outcome(of: .link) != .holds
-    else { return }
+    guard let own = sources.first?.database else { return }
+    let isUnlinked =
+      proof.outcome(of: .link) != .holds
+      && (own.contradiction != nil || sources[0].hasNoRowOfItsLog)
+    guard isUnlinked || result.mayBeForeign(sources[0]) else { return }
     let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
     let keys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
     if keys.isEmpty { return }

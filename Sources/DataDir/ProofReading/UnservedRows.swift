@@ -44,10 +44,9 @@ struct UnservedRows {
     let newest =
       trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
     let isRival = result.isRival(source)
-    // Clients may have read any row of a member's foreign database. A low consistent index or pages
-    // of different commits contradict the WAL too, but do not make a database foreign.
-    let mayBeForeign =
-      ![nil, .indexBehindRows].contains(database.contradiction) && !database.hasLostWrites
+    // Clients may have read any row of a member's foreign database. A consistent index that is
+    // too low does not make a database foreign: its rows match its WAL.
+    let mayBeForeign = ![nil, .indexBehindRows].contains(database.contradiction)
     let isServed = source.isOwn && (mayBeForeign || result.setsDatabaseAside)
     let shared =
       isServed ? 0 : database.rows.last { $0.isPut && result.proof.rows.has($0) }?.sum.main ?? 0

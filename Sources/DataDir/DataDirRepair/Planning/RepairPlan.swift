@@ -185,6 +185,13 @@ package struct RepairPlan: Sendable {
   /// Whether the revision of the result is above all that clients may have seen.
   package var raisesRevision: Bool { jump != nil || state != .latest && !goal.keepsRevision }
 
+  /// The warnings that keys may be wrong or missing, although etcd serves and no repair helps.
+  package var doubts: [Problem] {
+    let ofEntries: [Problem] = [.entriesCutOff, .truncatedEarlier, .outcomesUnknown]
+    return report.groups.map(\.first).filter { $0.severity == .warning }.map(\.problem)
+      .filter { $0.layer == .mvcc || ofEntries.contains($0) }
+  }
+
   /// Whether it is not proven that the result has all that the directory may hold.
   package var losesData: Bool { !losses.isEmpty }
 

@@ -29,11 +29,20 @@ struct BaseClause {
     let copies = [(database, Int64.max)] + pool.sources.compactMap { copy($0, beside: source) }
     var found = pool.isBaseUnchanged ? [] : rows(copies)
     found += contradiction(of: database)
-    // After lost writes, the root page may be of any earlier commit, even of one before a restore.
-    let isRootRight = !database.spans.isEmpty || found.isEmpty && !database.hasLostWrites
+    let isRootRight = !database.spans.isEmpty || found.isEmpty && hasLastRoot(database)
     found += buckets(of: database, isRootRight ? copies : Array(copies.dropFirst()))
     return found + overflowingRows(of: database, copies)
       + (found.isEmpty ? oldLeaves(of: database, copies) : [])
+  }
+
+  /// Whether the rows show that the root page of a broken tree is the last one that etcd wrote.
+  ///
+  /// In a restored member, it may be that of the backup. Only a restore leaves more revisions than
+  /// entries.
+  private func hasLastRoot(_ database: DatabaseFacts) -> Bool {
+    let isRestored = pool.own.log?.restoreIndex != nil || start.revision - 1 > start.index
+    return start.rows.last.map(database.hasIntact) == true
+      && !(isRestored && database.hasLostWrites)
   }
 
   /// Returns what is not proven of the rows of a damaged database.

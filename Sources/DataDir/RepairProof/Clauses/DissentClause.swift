@@ -63,18 +63,22 @@ struct DissentClause {
     guard pool.claim.result.isAlone, !pool.claim.setsLogAside,
       let log = pool.own.log, let end = log.entries.last?.index
     else { return [] }
+    let isOwn = pool.claim.base.source?.path == pool.own.path
+    // Another database may be from before a restore or a rollback, unless the WAL was only cut. Then
+    // neither a compaction nor a refusal explains a missing put.
+    let isStrict = !isOwn && (!log.isTruncated || log.restoreIndex != nil)
     var puts = EarlierPuts(
       log,
       upTo: pool.own.settledIndex,
       start.rows,
-      compaction: start.compaction
+      compaction: isStrict ? 0 : start.compaction
     )
-    if log.isTruncated {
+    // A put that may have been refused may also be missing because the base has another history.
+    if isStrict || !log.isTruncated { puts.mayRefuse = false }
+    // A truncated WAL is no evidence against the database beside it.
+    if log.isTruncated, isOwn {
       puts.lastLoggedRevision =
         start.revision - Int64(clamping: start.index - min(end, start.index))
-    } else {
-      // Without a cut, a missing put may show another history, even if etcd could have refused it.
-      puts.mayRefuse = false
     }
     guard end < start.index, !pool.sharesEntry(pool.claim.base.source?.log),
       let first = puts.firstMissingIndex
@@ -144,11 +148,14 @@ struct DissentClause {
     let idle = Set(pool.overlap.noOps.map(\.index))
     // A start applies the last entries of the term before it again.
     let unexplained = Set(pool.overlap.noOps.filter { $0.isExplained != true }.map(\.index))
+    // The revisions can differ only from the first request on that may read one of these keys.
+    let firstReader = pool.run.writes.after(index).first { $0.mayRead(keys) }?.index ?? .max
     // On any database, a comparison with revision 1 fails, and a plain put depends on no row.
     let failed = pool.run.writes.filter { write in
       let hasFailed = idle.contains(write.index) || history.isWithoutEffect(write.index)
       let isAffected =
-        keys.contains(write.content.key) || write.index > index || own.revision != moment.revision
+        keys.contains(write.content.key) || write.index >= firstReader
+        || own.revision != moment.revision
       return hasFailed && isAffected && write.expectedRevision != 1 && !write.isWide
         && !write.isUnconditional && !pool.served.shows(write.content)
         && (unexplained.contains(write.index) || pool.run.entry(at: write.index)?.term ?? 0 > term)
@@ -255,7 +262,7 @@ struct DissentClause {
     let revision = min(database.revision, pool.revision)
     let hasSurplus =
       database.revision > database.index.flatMap { history.moments[$0]?.revision } ?? .max
-    guard database.isWhole || hasSurplus && database.isReadable, database.index != nil,
+    guard database.isWhole, database.index != nil,
       revision >= max(database.compaction.scheduled, start.compaction)
     else { return [] }
     let (theirs, ours) = (
@@ -309,5 +316,13 @@ struct DissentClause {
       objection.path = source.path
       return names.isEmpty ? nil : objection
     }
+  }
+}
+
+extension HashedWrite {
+  /// Whether its outcome may depend on the row of one of some keys.
+  fileprivate func mayRead(_ keys: Set<UInt64>) -> Bool {
+    if isWide || condition == .unknown || condition == .branching { return true }
+    return keys.contains(content.key) && (kind != .put || condition != .always)
   }
 }
