@@ -63,7 +63,8 @@ package struct HashedRows: Sendable {
     if let open { shown.append(open) }
     leaves.finish()
     if pages.damage.isMixed {
-      doubtEnds()
+      let leafCount = leaves.all.count { [rows] in rows[$0.rows.lowerBound].isReached }
+      doubtEnds(isStray: leafCount == 1 && !branches.isEmpty)
     } else if !shown.isEmpty {
       compaction = marks
       spans = shown.map { RowSpan($0, compacted: marks.scheduled) }
@@ -86,12 +87,24 @@ package struct HashedRows: Sendable {
     (compaction, spans) = (marks, shown.map { RowSpan($0, compacted: marks.scheduled) })
   }
 
-  /// Withdraws that no row lies before or after the tree: its root may be a part of another tree.
-  private mutating func doubtEnds() {
+  /// Withdraws that no row lies before or after the tree if many do.
+  ///
+  /// Its root may be a part of another tree, above all if it is a single leaf in a file with branches.
+  private mutating func doubtEnds(isStray: Bool) {
     let reached = rows.prefix(while: \.isReached)
-    guard let first = reached.first?.revision, let last = reached.last?.revision, first <= last
-    else { return shown = [] }
-    shown = shown.filter { $0.overlaps(first...last) }.map { $0.clamped(to: first...last) }
+    let (first, last) = (reached.first?.revision ?? Self.end, reached.last?.revision ?? Self.start)
+    func areMany(_ isOutside: (Revision) -> Bool) -> Bool {
+      isStray
+        || Set(rows.filter { isOutside($0.revision) }.map(\.content.key)).count * 4 > reached.count
+    }
+    guard let end = shown.last else { return }
+    if shown[0].lowerBound == Self.start, areMany({ $0 < first }) {
+      shown[0] = min(first, shown[0].upperBound)...shown[0].upperBound
+    }
+    if end.upperBound == Self.end, areMany({ $0 > last }) {
+      let low = shown[shown.count - 1].lowerBound
+      shown[shown.count - 1] = low...max(last, low)
+    }
   }
 
   /// Adds what the leaves and the trees of all commits prove.
@@ -147,6 +160,11 @@ package struct HashedRows: Sendable {
         take(neighbors: start...end - 1, compacted: level.most, unfinished: unfinished, ends)
       }
     }
+    guard compaction == nil, shown.first?.lowerBound == Self.start, let first = rows.first,
+      first.isReached
+    else { return }
+    let level = trees.compaction(of: UInt64(first.page)).most
+    spans.append(RowSpan(Self.start...first.revision, compacted: level))
   }
 
   /// Adds the spans and gaps of some neighbors on a leaf.

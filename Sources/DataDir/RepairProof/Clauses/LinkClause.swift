@@ -63,8 +63,11 @@ struct LinkClause {
     let isRestored = pool.own.log?.restoreIndex != nil
     if isRestored, pool.run.pieces.contains(where: \.log.isFounding) { return false }
     if isOfRun(pool.own.log) { return true }
-    let lastRevision = pool.history.rows.last?.sum.main ?? 0
-    return pool.isOfHistory(pool.own) && lastRevision <= pool.own.database?.lastRevision ?? 0
+    guard pool.isOfHistory(pool.own), let own = pool.own.database else { return false }
+    if pool.history.rows.last?.sum.main ?? 0 <= own.lastRevision { return true }
+    // Only a restore leaves more revisions than entries.
+    guard !isRestored, let index = own.index, own.revision - 1 <= index else { return false }
+    return pool.own.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
@@ -110,14 +113,17 @@ struct LinkClause {
       && overlap.noOps.allSatisfy { $0.isExplained == true || first < $0.index && $0.index < last }
   }
 
-  /// Whether the member's tree has a row of the base, and one that the run makes of that base.
+  /// Whether the member's tree has a row of the base, and the revisions that the run makes of it.
   private var isConfirmedByMember: Bool {
     guard let tree = pool.own.database, tree.contradiction == nil, !pool.own.hasNoRowOfItsLog,
       pool.claim.base.source?.path != pool.own.path
     else { return false }
     let shared = tree.rows.keeping { $0.isReached && $0.isPut && pool.history.rows.has($0) }
-    guard let first = shared.first?.sum.main, let last = shared.last?.sum.main else { return false }
-    return (first <= start.revision || start.rows.isEmpty) && last > start.revision
+    let isLevel =
+      tree.showsEnd && isOfRun(pool.own.log)
+      && tree.index.flatMap { pool.history.moments[$0]?.revision } == tree.revision
+    return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
+      && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
   }
 
   /// Any key of the result may be foreign, and any key of the member may be missing.

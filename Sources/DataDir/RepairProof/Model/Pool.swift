@@ -106,7 +106,12 @@ final class Pool {
     guard let theirs = source.log.flatMap(run.firstConflict), let ours = run.entry(at: theirs.index)
     else { return nil }
     let index = theirs.index
-    if theirs.term < ours.term, index > source.settledIndex { return .overwritten(from: index) }
+    // Its commit index is about the later entries, if it has those of the run behind a hole.
+    let isReplaced =
+      source.log?.entries.after(index).contains { $0.isUnique && run.has($0) } == true
+    if theirs.term < ours.term, index > source.settledIndex || isReplaced {
+      return .overwritten(from: index)
+    }
     let isSettled =
       index <= start.index
       || all.contains {
