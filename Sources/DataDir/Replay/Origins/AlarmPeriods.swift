@@ -19,15 +19,19 @@ struct AlarmPeriods {
   private var ended: [ClosedRange<UInt64>] = []
   /// The alarms that the database has; nil stands for one that cannot be read.
   private let stored: [Alarm?]
+  /// Whether the database has an alarm that no entry has raised, so that it has refused every put.
+  private(set) var isOlderThanLog: Bool
 
   /// Begins with the alarms of the database, and without entries.
   init(stored alarms: [AlarmMember?]) {
     stored = alarms.map { $0.map { Alarm(member: $0.memberID, type: $0.alarm) } }
+    isOlderThanLog = !alarms.isEmpty
   }
 
   /// Adds the next request about alarms; `isLater` if the database cannot have its effect.
   mutating func take(_ request: AlarmRequest, at index: UInt64, isLater: Bool) {
     let alarm = Alarm(member: request.memberID, type: request.alarm)
+    if request.action == .activate { isOlderThanLog = false }
     let wasOff = last[alarm]?.hasEnded ?? (isLater && stored.isEmpty)
     if request.action == .activate, wasOff { last[alarm] = (index, false) }
     guard request.action == .deactivate else { return }

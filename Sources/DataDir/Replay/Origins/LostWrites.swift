@@ -71,7 +71,7 @@ struct LostWrites {
   private var lastAuthDisable: UInt64 = 0
   /// The stored users and roles; nil if auth is off or they cannot be trusted.
   private let auth: AuthStore?
-  private var alarms: AlarmPeriods
+  private(set) var alarms: AlarmPeriods
   private var tokens: StaleTokens
 
   /// Begins without entries.

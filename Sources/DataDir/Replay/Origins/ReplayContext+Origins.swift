@@ -41,7 +41,8 @@ extension ReplayContext {
         (areRowsSound ? try lost.ofKeys(origins, self) : [])
         + lost.ofSmallBuckets(isForced: !survey.entries.droppedByForce.isEmpty)
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
-      if verdict.proven == 0, report.lostWrites.isEmpty, !admitsAll {
+      // Under an alarm, a row matches a put only because a client has repeated its value.
+      if verdict.proven == 0 || lost.alarms.isOlderThanLog, report.lostWrites.isEmpty, !admitsAll {
         // A few puts may come from one client without permission; an alarm refuses all clients.
         let count = lost.countKeysWithoutPut(origins)
         if count >= 8 || stored.buckets[.alarm]?.isEmpty == false { report.deniedKeyCount = count }

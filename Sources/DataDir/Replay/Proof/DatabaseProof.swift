@@ -168,13 +168,15 @@ struct DatabaseProof {
     _ rows: ReplayedRows,
     _ entry: UInt64
   ) throws {
-    try machine.finishCompactions()
+    // The database may still have the rows of a compaction that has not finished.
+    try machine.finishCompactions(through: compactionLimit)
     var proof = RowProof(
       of: try readSums(),
       against: rows,
       last: nil,
       scheduled: stored.scheduledCompactRevision
     )
+    try machine.finishCompactions()
     proof.settle { rows.record(of: $0) != nil }
     guard proof.counts.different == 0 else { return }
     rowProof = proof
