@@ -88,10 +88,17 @@ extension WALReport {
     let lastWrite: WALEnd.LastWrite =
       switch tail {
       case .torn: .unfinished
-      // A last segment without records has lost all its writes, which counts as a truncation.
-      case .corrupt: isBehind && segments.last?.recordCount == 0 ? .complete : .damaged
+      case .corrupt(let file, let offset):
+        isBehind && mayHaveLostTail(at: offset, of: file) ? .unfinished : .damaged
       case .clean: entries.endsInHole ? .damaged : .complete
       }
     return WALEnd(rest, lastWrite, wasResumed: resumedIndex != nil, isBehind: isBehind)
+  }
+
+  /// Whether damage at the end may be where zeros have replaced any number of records.
+  ///
+  /// A check tells that from other corruption only for the first damage after a valid record.
+  private func mayHaveLostTail(at offset: Int, of file: String) -> Bool {
+    segments.last?.recordCount == 0 || soundPart?.file == file && soundPart?.offset != offset
   }
 }
