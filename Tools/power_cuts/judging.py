@@ -2,7 +2,6 @@
 import base64
 import json
 import subprocess
-import sys
 import tempfile
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -128,7 +127,8 @@ class Trial:
                 return False
             # A doubt says that any key may be wrong.
             declared = [{"revisions": [{"first": 2}]}] if plan.get("doubts") else []
-            return self.judge_most_data(State.from_json(self.facts["served"]), declared)
+            state = State.from_json(self.facts["served"])
+            return self.judge_most_data(state, declared) or (bool(declared) and self.judge_age(state))
         if plan and not result.exists():
             plan = self.repair(data, "--output", result, "--accept-loss")
         if not result.exists():
