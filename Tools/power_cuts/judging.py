@@ -13,7 +13,6 @@ from .ledger import Life, State, Write, moments_of, state_after
 from .servers import Dead, served_by, start_and_kill
 from .traces import database_of, indexes_in, traces_of
 
-# With fewer cuts that hurt etcd, their share says nothing.
 COUNTS = [
     "cuts", "etcd is dead", "etcd serves wrong data", "etcd lacks only writes without a trace",
     "hurt, and offered a state that existed", "offered a likely state", "likely states that never existed",

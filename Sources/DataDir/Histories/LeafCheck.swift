@@ -93,7 +93,7 @@ struct LeafCheck {
     row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
     row.overflows = !page.isInline && element.value.upperBound > blockByteCount
     let value = start + view.value.lowerBound..<start + view.value.upperBound
-    // A flipped bit in a tag leaves a field twice, or one that etcd does not know.
+    // A flipped bit in a protobuf tag makes a duplicate or an unknown field.
     let hasStrayBytes = view.encodedByteCount != element.value.count
     row.isTouched =
       isSpoiled(element) || isDamaged && (hasStrayBytes || isOverwritten(value, in: page))

@@ -336,7 +336,7 @@ struct RowPages: Sendable {
 
   /// Returns the row; clears `overflows` if its overflow pages are known to belong to its leaf.
   ///
-  /// That is needed only if the file is damaged or may have lost writes.
+  /// The flag is cleared only if the file is damaged or may have lost writes.
   private func trusted(_ item: HashedLeaves.Item) -> HashedRow {
     var row = item.row
     if item.isConfirmed, damage.isDamaged || damage.mayBeUnwritten { row.overflows = false }

@@ -47,7 +47,7 @@ package struct HashedWrite: BitwiseCopyable, Sendable {
       ? nil : true
   }
 
-  /// Whether it depends on no row and no lease.
+  /// Whether it depends on no row and no lease; no key has revision -1, so any comparison fails.
   package var isUnconditional: Bool { succeeds(at: -1) == true }
 
   /// Whether it deletes keys that it does not name.

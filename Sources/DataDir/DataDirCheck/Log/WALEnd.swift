@@ -95,9 +95,9 @@ extension WALReport {
     return WALEnd(rest, lastWrite, wasResumed: resumedIndex != nil, isBehind: isBehind)
   }
 
-  /// Whether damage at the end may be where zeros have replaced any number of records.
+  /// Whether the corrupt tail may be a zeroed one, which can hide any number of records.
   ///
-  /// A check tells that from other corruption only for the first damage after a valid record.
+  /// The check cannot rule that out if the segment has no valid record, or has earlier damage.
   private func mayHaveLostTail(at offset: Int, of file: String) -> Bool {
     segments.last?.recordCount == 0 || soundPart?.file == file && soundPart?.offset != offset
   }

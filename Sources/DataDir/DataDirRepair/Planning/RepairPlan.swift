@@ -185,7 +185,7 @@ package struct RepairPlan: Sendable {
   /// Whether the revision of the result is above all that clients may have seen.
   package var raisesRevision: Bool { jump != nil || state != .latest && !goal.keepsRevision }
 
-  /// The warnings that keys may be wrong or missing, although etcd serves and no repair helps.
+  /// The warnings of `verify` that keys may be wrong or missing, even if no repair is needed.
   package var doubts: [Problem] {
     let ofEntries: [Problem] = [.entriesCutOff, .truncatedEarlier, .outcomesUnknown]
     return report.groups.map(\.first).filter { $0.severity == .warning }.map(\.problem)

@@ -37,8 +37,8 @@ struct BaseClause {
 
   /// Whether the rows show that the root page of a broken tree is the last one that etcd wrote.
   ///
-  /// In a restored member, it may be that of the backup. Only a restore leaves more revisions than
-  /// entries.
+  /// After lost writes in a restored member, it may be the backup's old root page. A revision above
+  /// the consistent index shows a restore.
   private func hasLastRoot(_ database: DatabaseFacts) -> Bool {
     let isRestored = pool.own.log?.restoreIndex != nil || start.revision - 1 > start.index
     return start.rows.last.map(database.hasIntact) == true

@@ -148,7 +148,7 @@ struct DissentClause {
     let idle = Set(pool.overlap.noOps.map(\.index))
     // A start applies the last entries of the term before it again.
     let unexplained = Set(pool.overlap.noOps.filter { $0.isExplained != true }.map(\.index))
-    // The revisions can differ only from the first request on that may read one of these keys.
+    // Outcomes cannot differ before the first request that may read one of these keys.
     let firstReader = pool.run.writes.after(index).first { $0.mayRead(keys) }?.index ?? .max
     // On any database, a comparison with revision 1 fails, and a plain put depends on no row.
     let failed = pool.run.writes.filter { write in
@@ -320,7 +320,7 @@ struct DissentClause {
 }
 
 extension HashedWrite {
-  /// Whether its outcome may depend on the row of one of some keys.
+  /// Whether its outcome may depend on any of the given keys.
   fileprivate func mayRead(_ keys: Set<UInt64>) -> Bool {
     if isWide || condition == .unknown || condition == .branching { return true }
     return keys.contains(content.key) && (kind != .put || condition != .always)

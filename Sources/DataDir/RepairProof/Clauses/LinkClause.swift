@@ -56,8 +56,8 @@ struct LinkClause {
 
   /// Whether the member's own files are of this history, or the others decide what that is.
   ///
-  /// A restore begins a new WAL on the rows of a backup, so all histories that go on from that backup
-  /// share these rows. Only the member's own WAL can show which later rows are of its history.
+  /// All clusters that were restored from one backup have its rows, so these rows prove no link.
+  /// Only the member's own WAL shows which later rows belong to its history.
   private var isOfMember: Bool {
     if logs.areOthersEnough { return true }
     let isRestored = pool.own.log?.restoreIndex != nil
@@ -65,7 +65,7 @@ struct LinkClause {
     if isOfRun(pool.own.log) { return true }
     guard pool.isOfHistory(pool.own), let own = pool.own.database else { return false }
     if pool.history.rows.last?.sum.main ?? 0 <= own.lastRevision { return true }
-    // Only a restore leaves more revisions than entries.
+    // A revision above the consistent index also shows a restore.
     guard !isRestored, let index = own.index, own.revision - 1 <= index else { return false }
     return pool.own.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
   }
@@ -99,9 +99,9 @@ struct LinkClause {
     pool.run.pieces.contains { $0.log.path == log?.path } || pool.sharesEntry(log)
   }
 
-  /// Whether the run has written the newest row of the base, and all later entries are explained.
+  /// Whether the run wrote the newest row of the base, and each write without a row is explained.
   ///
-  /// Between two revisions, their numbers show that nothing was written.
+  /// A write between two consecutive revisions needs no explanation: it cannot have made a revision.
   private var overlapsRun: Bool {
     let overlap = pool.overlap
     guard let row = start.rows.last(where: \.isPut) else { return false }

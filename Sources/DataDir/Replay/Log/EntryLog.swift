@@ -22,7 +22,7 @@ package struct EntryLog: Sendable {
     self.files = files
   }
 
-  /// Finds out which entries are valid.
+  /// Finds the entries that no later record has overwritten.
   ///
   /// If the given report shows no damage before the last write, the WAL is not read again.
   ///

@@ -19,7 +19,7 @@ struct AlarmPeriods {
   private var ended: [ClosedRange<UInt64>] = []
   /// The alarms that the database has; nil stands for one that cannot be read.
   private let stored: [Alarm?]
-  /// Whether the database has an alarm that no entry has raised, so that it has refused every put.
+  /// Whether the database has an alarm from before the WAL; etcd rejects puts during an alarm.
   private(set) var isOlderThanLog: Bool
 
   /// Begins with the alarms of the database, and without entries.

@@ -41,7 +41,7 @@ extension ReplayContext {
         (areRowsSound ? try lost.ofKeys(origins, self) : [])
         + lost.ofSmallBuckets(isForced: !survey.entries.droppedByForce.isEmpty)
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
-      // Under an alarm, a row matches a put only because a client has repeated its value.
+      // An alarm rejects every put. So a matching row is an older one with the same value.
       if verdict.proven == 0 || lost.alarms.isOlderThanLog, report.lostWrites.isEmpty, !admitsAll {
         // A few puts may come from one client without permission; an alarm refuses all clients.
         let count = lost.countKeysWithoutPut(origins)

@@ -168,7 +168,7 @@ struct DatabaseProof {
     _ rows: ReplayedRows,
     _ entry: UInt64
   ) throws {
-    // The database may still have the rows of a compaction that has not finished.
+    // If its compaction is unfinished, the database still has rows that this will remove.
     try machine.finishCompactions(through: compactionLimit)
     var proof = RowProof(
       of: try readSums(),
