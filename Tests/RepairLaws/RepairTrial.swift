@@ -144,11 +144,8 @@ struct RepairTrial {
     for loss in plan.losses {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
-    if case .repair = plan.verdict {
-      try choices.hold(
-        plan.losses.isEmpty == (plan.proof?.grade == .whole),
-        "the grade and the losses disagree"
-      )
+    if let grade = plan.proof?.grade {
+      try choices.hold(plan.losses.isEmpty == (grade == .whole), "the grade and the losses disagree")
     }
     let errors = plan.report.findings.filter { $0.severity == .error && $0.has(.foundByReplay) }
     try choices.hold(
@@ -210,11 +207,9 @@ struct RepairTrial {
       try carryOut(plan, on: disk)
       isRepaired = true
     }
-    // With such a warning, `repair` prints "not proven". Undamaged files still count as whole.
-    let isDoubted = files.files != cluster.files && !plan.doubts.isEmpty
     return Outcome(
       served: try server.serve(disk),
-      grade: isRepaired ? plan.proof?.grade ?? .unproven : isDoubted ? .unproven : .whole,
+      grade: plan.proof?.grade ?? (isRepaired ? .unproven : .whole),
       losses: plan.losses,
       buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : []),
       isRepaired: isRepaired,

@@ -124,10 +124,10 @@ class Trial:
             if "served" not in self.facts:
                 self.faults.append(f"dead: nothing to repair, and etcd says {self.facts['death']}")
                 return False
-            # A doubt says that any key may be wrong.
-            declared = [{"revisions": [{"first": 2}]}] if plan.get("doubts") else []
             state = State.from_json(self.facts["served"])
-            return self.judge_most_data(state, declared) or (bool(declared) and self.judge_age(state))
+            if "proof" in plan:
+                self.judge_grade(state, plan["proof"]["grade"])
+            return self.judge_most_data(state, plan["losses"]) or (bool(plan["losses"]) and self.judge_age(state))
         if plan and not result.exists():
             plan = self.repair(data, "--output", result, "--accept-loss")
         if not result.exists():
@@ -138,13 +138,17 @@ class Trial:
         served = self.serve(result, "the result")
         grade = plan["proof"]["grade"]
         self.counts[f"graded {grade}"] += 1
-        if served is not None and grade == "earlier" and not moments_of(served, self.writes, with_leases=False):
-            self.faults.append("never existed: the result that is graded earlier")
+        if served is not None:
+            self.judge_grade(served, grade)
         is_offered = served is not None and self.judge_most_data(served, plan["losses"])
         if "consistent" in plan:
             return self.judge_consistent(plan["consistent"], work / "consistent")
         # A second result with the same keys is not shown.
         return is_offered or (served is not None and bool(plan["losses"]) and self.judge_age(served))
+
+    def judge_grade(self, served: State, grade: str) -> None:
+        if grade == "earlier" and not moments_of(served, self.writes, with_leases=False):
+            self.faults.append("never existed: the result that is graded earlier")
 
     def judge_most_data(self, served: State, losses: list[Any]) -> bool:
         """Returns whether the result is whole, and says so."""

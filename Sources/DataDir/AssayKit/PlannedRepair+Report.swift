@@ -22,25 +22,31 @@ extension PlannedRepair {
   package var resultLines: [String] {
     switch plan.verdict {
     case .sound:
-      let path = shown(plan.path)
-      guard plan.report.kind == .dataDir else { return ["nothing to repair: \(path) has no error"] }
-      let outlook = obstacle ?? "etcd starts on \(path) and serves everything"
-      let doubts = plan.doubts.map {
-        "not proven: that all keys are right. `assay verify` warns: \($0.title)"
-      }
-      return ["nothing to repair: \(outlook)"] + doubts + quorumLines
+      return ["nothing to repair: \(outlook)"] + lossLines + quorumLines
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.condensed.flatMap(\.lines) + outvotedLines
-        + (ProofReport(plan).map { [$0.line] } ?? []) + ["result: \(promise.text)"]
+      return told + lossLines + ["result: \(promise.text)"]
     }
   }
 
-  /// The outcome of each clause of the proof, a line each; empty without a repair.
+  /// What the result lacks, and what is proven of it.
+  private var lossLines: [String] {
+    plan.losses.condensed.flatMap(\.lines) + outvotedLines
+      + (ProofReport(plan).map { [$0.line] } ?? [])
+  }
+
+  /// What becomes of a path that needs no repair.
+  private var outlook: String {
+    let path = shown(plan.path)
+    guard plan.report.kind == .dataDir else { return "\(path) has no error" }
+    return obstacle ?? "etcd starts on \(path) \(plan.losesData ? "as it is" : "and serves everything")"
+  }
+
+  /// The outcome of each clause of the proof, a line each; empty if none is shown.
   package var clauseLines: [String] { ProofReport(plan)?.clauseLines ?? [] }
 
   /// What keeps etcd from serving although the files need no repair; nil if nothing does.
@@ -98,8 +104,6 @@ extension PlannedRepair {
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
     guard let consistent = plan.consistent, !plan.goal.isConsistent else { return [] }
-    if case .sound = plan.verdict { return [] }
-
     let verb = consistent.grade == .unproven ? "probably had" : "had"
     return [
       "or, with --consistent: the state that the cluster \(verb) at revision \(consistent.revision)",
@@ -114,9 +118,7 @@ extension PlannedRepair {
     writer.field("path", plan.path)
     writer.strings("unused", plan.unusedPaths)
     switch plan.verdict {
-    case .sound:
-      writer.field("verdict", "sound")
-      if !plan.doubts.isEmpty { writer.strings("doubts", plan.doubts.map(\.name)) }
+    case .sound: writer.field("verdict", "sound")
     case .refused(let refusal):
       writer.field("verdict", "refused")
       writer.field("reason", refusal.reason)

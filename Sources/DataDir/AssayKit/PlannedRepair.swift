@@ -13,7 +13,7 @@ internal import Unpacking
 public struct PlannedRepair: Sendable {
   /// What the plan has come to.
   public enum Outcome: Sendable {
-    /// Nothing needs to be repaired.
+    /// Nothing needs to be repaired; ``losses`` has what the member may lack all the same.
     case sound
     /// The repair can be carried out.
     case possible

@@ -9,11 +9,11 @@ struct ProofReport {
   private let proof: Proof
   private let basis: ProofBasis
 
-  /// Returns nil unless the plan is a repair.
+  /// Returns nil for a refusal, and for a sound member that lacks nothing.
   init?(_ plan: RepairPlan) {
-    guard case .repair = plan.verdict, let proof = plan.proof, let basis = plan.basis else {
-      return nil
-    }
+    if case .refused = plan.verdict { return nil }
+    if case .sound = plan.verdict, !plan.losesData { return nil }
+    guard let proof = plan.proof, let basis = plan.basis else { return nil }
     (self.proof, self.basis) = (proof, basis)
   }
 

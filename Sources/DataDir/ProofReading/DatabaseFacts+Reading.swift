@@ -1,6 +1,6 @@
 package import DataDirCheck
 internal import DataDirReading
-internal import Findings
+package import Findings
 internal import Histories
 package import RepairProof
 internal import SchemaFormat
@@ -40,7 +40,7 @@ extension DatabaseFacts {
     isReadable =
       backend?.isWhole == true || !faults.isEmpty && faults.allSatisfy { $0.problem == .orphanRows }
     let isAhead = index ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
-    let isRestored = report.parts?.wal?.isRestored == true || revision - 1 > index ?? .max
+    let isRestored = report.parts?.wal?.isRestored == true || isAfterRestore
     let hasLostPage =
       report.findings.contains { $0.problem == .metaStale }
       || isAhead && !isRestored && backend?.hasLaterRoot == true
@@ -66,11 +66,11 @@ extension DatabaseFacts {
     {
       contradiction = contradiction ?? .writeLost
     }
-    let changed = report.findings.filter {
-      $0.problem == .rowChangedSinceDigest && $0.severity == .error
-    }
-    let revisions = Set(changed.compactMap(\.place.revision?.key?.revision))
-    changedRows = rows.keeping { $0.isReached && revisions.contains($0.revision) }
+    changedRows = rows(with: .rowChangedSinceDigest, .error, in: report)
+    zeroedRows = rows(with: .valueZeroed, .warning, in: report)
+    // A finding that stands for many rows names only the last.
+    warning =
+      report.findings.first { $0.doubtsRows && ($0.problem != .valueZeroed || $0.count > 1) }?.problem
     if report.findings.contains(where: { $0.problem == .databaseRestored }) {
       contradiction = .databaseRestored
     }
@@ -84,13 +84,20 @@ extension DatabaseFacts {
       .keeping { [revision] in $0.sum.main > revision }.inOrder { $0.revision < $1.revision }
   }
 
+  /// Returns the rows of the tree that have some finding.
+  private func rows(with problem: Problem, _ severity: Severity, in report: TargetReport) -> RowList {
+    let found = report.findings.filter { $0.problem == problem && $0.severity == severity }
+    let revisions = Set(found.compactMap(\.place.revision?.key?.revision))
+    return revisions.isEmpty ? [] : rows.keeping { $0.isReached && revisions.contains($0.revision) }
+  }
+
   /// Returns the free root pages that are marks.
   ///
   /// In a restored member, one may be the backup's; it is not if it has a row that this WAL has
-  /// written. Only a restore leaves more revisions than entries.
+  /// written.
   private func marks(among roots: [RootMarks], of source: SourceReader) throws -> [RootMarks] {
     let log = try source.log()
-    guard log.restoreIndex != nil || revision - 1 > index ?? .max else { return roots }
+    guard log.restoreIndex != nil || isAfterRestore else { return roots }
     let last = rows.last { $0.isReached && $0.isPut }
     let isWritten = log.writes.contains { $0.content == last?.content }
     return roots.filter { $0.hasPresentRows && isWritten || $0.isBeyondEnd && $0.term == term }
@@ -145,5 +152,12 @@ extension DatabaseFacts {
       guard let last = all.last, next.lowerBound <= last.upperBound else { return all.append(next) }
       all[all.count - 1] = last.lowerBound...max(last.upperBound, next.upperBound)
     }
+  }
+}
+
+extension Finding {
+  /// Whether it warns that rows may be wrong or missing.
+  package var doubtsRows: Bool {
+    severity == .warning && (problem.layer == .mvcc || problem == .outcomesUnknown)
   }
 }

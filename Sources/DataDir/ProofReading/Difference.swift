@@ -173,7 +173,7 @@ struct ServedState {
   /// Returns the first entry of a source of which neither the proof nor its rows tell the effect.
   func firstOpenIndex(of source: SourceFacts) -> UInt64 {
     let applied = source.database.flatMap {
-      $0.isWhole && $0.contradiction == nil && !mayBeForeign(source) ? $0.index : nil
+      $0.isWhole && $0.contradiction ?? $0.warning == nil && !mayBeForeign(source) ? $0.index : nil
     }
     let known = max(
       isExact && proof.pathsOfHistory.contains(source.path) ? lastIndex : 0,

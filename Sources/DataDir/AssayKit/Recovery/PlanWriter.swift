@@ -191,7 +191,7 @@ struct PlanWriter {
   private func checkNewest(of going: inout [Seat]) throws -> (doubts: [DataLoss], grade: Grade?) {
     guard let (position, others, plan) = try plan(ofNewestIn: going) else { return ([], nil) }
     switch plan.verdict {
-    case .sound: return ([], plan.proof.map { Grade($0) })
+    case .sound: return (plan.losses, plan.proof.map { Grade($0) })
     case .refused(let refusal):
       let loss = refusal.loss ?? DataLoss(.mayBeLost, .told("data, because \(refusal.reason)"))
       return ([loss], .unproven)

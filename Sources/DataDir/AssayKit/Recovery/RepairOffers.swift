@@ -220,7 +220,6 @@ final class RepairOffers {
 extension RepairPlan {
   fileprivate var prospect: RepairProspect {
     var found = RepairProspect()
-    found.losses = losses
     switch verdict {
     case .sound: break
     case .refused(let refusal):
@@ -230,7 +229,7 @@ extension RepairPlan {
       found.actions = steps.map { step in
         if case .delete = step { "takes out what no server writes" } else { step.action }
       }
-      found.lastIndex = promise.lastIndex
+      (found.lastIndex, found.losses) = (promise.lastIndex, losses)
     }
     return found
   }

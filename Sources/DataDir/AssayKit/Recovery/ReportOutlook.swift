@@ -12,11 +12,8 @@ struct ReportOutlook {
   ///
   /// - Throws: `FileError` if a file cannot be read a second time.
   func agreeingWithRepair(_ setting: Recovery.Setting) throws -> TargetReport {
-    let isOfFiles = { (finding: Finding) in
-      finding.isSignOfLoss && [.wal, .bolt, .cross].contains(finding.problem.layer)
-    }
     // The repair of a torn tail is planned later anyway.
-    let signs = report.findings.filter(isOfFiles).filter {
+    let signs = report.findings.filter(\.isSignOfLoss).filter {
       report.needsNoRepair || $0.problem.layer != .wal
     }
     guard report.kind == .dataDir, report.origin == nil, !report.isRunning,
@@ -27,11 +24,11 @@ struct ReportOutlook {
         RepairGoal { ($0.offersConsistent, $0.flags) = (false, setting.goal.flags) }
       )
     else { return report }
-    var isLossy = plan.losesData
+    var isLossy = plan.needsAcceptance
     if case .refused(.wouldDiffer(let loss)) = plan.verdict { isLossy = loss.isCertain }
     guard isLossy else { return report }
     var result = report
-    result.revise { if isOfFiles($0) { $0.severity = .error } }
+    result.revise { if $0.isSignOfLoss { $0.severity = .error } }
     return result
   }
 

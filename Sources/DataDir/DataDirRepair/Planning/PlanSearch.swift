@@ -47,7 +47,7 @@ struct PlanSearch {
     input.checks.endReplay()
     // If other voters have joined, --consistent must not make this member a cluster of its own.
     let needsSecond =
-      try (plan.losesData || plan.isDeadEnd) && goal.moment == .end
+      try (plan.needsAcceptance || plan.isDeadEnd) && goal.moment == .end
       && LaterVoters(input).unloggedVoters() == nil
     plan = try prover.withChoice(plan)
     guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
@@ -126,23 +126,20 @@ struct PlanSearch {
     return least ?? input.refused(refusal ?? .noDatabase(nil))
   }
 
-  /// Lets a member on which etcd serves stay as it is, unless some file shows what it lacks.
+  /// Leaves a member on which etcd serves as it is, with what its proof names, unless files can help.
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
-    let hasSigns = report.hasSignsOfLoss || !report.digests.isEmpty
-    guard goal.isNewest || input.isMended || hasSigns || !related.relatives.isEmpty else {
-      return plan
-    }
+    let hasSigns = report.findings.contains(where: \.isSignOfLoss) || !report.digests.isEmpty
+    let mayLackData = goal.isNewest || input.isMended || hasSigns || !related.relatives.isEmpty
+    guard mayLackData || report.findings.contains(where: \.doubtsKeys) else { return plan }
     let claim = try prover.claims.claim(of: plan, RepairPromise(report))
     try plan.take(claim, in: input.pool)
-    var staying = plan
-    staying.losses = []
-    let lacks =
-      input.isMended
-      ? plan.losses
-      : plan.losses.filter { isLacking($0, doubtsFiles: hasSigns || !claim.result.isAlone) }
-    guard let lack = lacks.first else { return staying }
-    // A sound member can stay as it is; one whose log had to be mended needs a result.
+    guard mayLackData, !plan.objections.allSatisfy(\.isOfWarning) else { return plan }
+    let lacks = plan.losses.filter {
+      input.isMended || needsAction($0, countsIndex: hasSigns || !claim.result.isAlone)
+    }
+    guard let lack = lacks.first else { return plan }
+    // A member whose WAL had to be mended needs a result.
     let mended =
       input.isMended && (claim.result.isAlone || !lacks.contains(where: \.splitsCluster))
       ? plan : nil
@@ -158,17 +155,17 @@ struct PlanSearch {
     return input.refused(lack.isOfEntries && input.isMended ? .wouldForget(lack) : .undecided(lack))
   }
 
-  /// Whether a loss says that a member on which etcd serves lacks something that a repair is about.
+  /// Whether a loss is a reason to repair a sound member, or to keep it from starting.
   ///
-  /// A bare index counts only with `doubtsFiles`: `verify` has warned, or others rely on the member.
-  private func isLacking(_ loss: DataLoss, doubtsFiles: Bool) -> Bool {
+  /// A bare index is one only with `countsIndex`: `verify` has warned, or others rely on the member.
+  private func needsAction(_ loss: DataLoss, countsIndex: Bool) -> Bool {
     switch loss.subject {
-    // The member keeps its voters, and `verify` tells what etcd has cut off before it went on.
+    // No repair brings back what etcd has dropped or cut off before it went on.
     case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
     case .cutEntries(_, let path): related.relatives.contains { $0.source.path == path }
     case .unusedSource(let path): !loss.keys.isEmpty || report.digests.contains { $0.path == path }
     case .bucket, .keptRows: true
-    case _: doubtsFiles || !loss.keys.isEmpty
+    case _: countsIndex || !loss.keys.isEmpty
     }
   }
 

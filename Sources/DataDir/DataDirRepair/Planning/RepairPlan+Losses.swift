@@ -76,6 +76,12 @@ extension DataLoss {
   /// Whether it only says that a bucket besides `key` may lack something.
   var mayBeOfOtherBucket: Bool { kind == .mayBeLost && !isOfKeys }
 
+  /// Whether it only repeats a warning of `verify` about rows that are kept.
+  var isOfWarning: Bool {
+    if case .database(let problem) = subject { return problem.severity == .warning }
+    return subject == .keptRows(.damagedPage)
+  }
+
   /// Whether some page has rows that the result lacks.
   var isOfRows: Bool { isOfKeys && !isOfEntries && subject != .keptRows(.uncommitted) }
 

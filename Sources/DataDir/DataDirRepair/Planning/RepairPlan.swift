@@ -110,7 +110,7 @@ package struct RepairPlan: Sendable {
   package internal(set) var goal = RepairGoal()
   /// The decision.
   package var verdict: Verdict
-  /// What is proven of the result; nil for a refusal, and for a sound member if nobody has asked.
+  /// What is proven of the result; nil for a refusal, and for a sound member that nothing doubts.
   package internal(set) var proof: Proof?
   /// What that proof rests on.
   package internal(set) var basis: ProofBasis?
@@ -185,15 +185,11 @@ package struct RepairPlan: Sendable {
   /// Whether the revision of the result is above all that clients may have seen.
   package var raisesRevision: Bool { jump != nil || state != .latest && !goal.keepsRevision }
 
-  /// The warnings of `verify` that keys may be wrong or missing, even if no repair is needed.
-  package var doubts: [Problem] {
-    let ofEntries: [Problem] = [.entriesCutOff, .truncatedEarlier, .outcomesUnknown]
-    return report.groups.map(\.first).filter { $0.severity == .warning }.map(\.problem)
-      .filter { $0.layer == .mvcc || ofEntries.contains($0) }
-  }
-
   /// Whether it is not proven that the result has all that the directory may hold.
   package var losesData: Bool { !losses.isEmpty }
+
+  /// Whether it is a repair that is written only with `--accept-loss`.
+  package var needsAcceptance: Bool { if case .repair = verdict { losesData } else { false } }
 
   /// The keys that change although no entry shows the member's value to be wrong, in order.
   package var outvotedKeys: [[UInt8]] {
@@ -243,13 +239,6 @@ extension TargetReport {
   /// The first error; nil if there is none.
   var firstError: Finding? { findings.first { $0.severity == .error } }
 
-  /// Whether a finding leaves open that writes are lost.
-  ///
-  /// After a lost meta page or an earlier cut, only another source can do more than the warning.
-  package var hasSignsOfLoss: Bool {
-    findings.contains(where: \.isSignOfLoss)
-  }
-
   /// Whether a server serves everything as it is, and no finding asks for a repair.
   package var needsNoRepair: Bool {
     isServable
@@ -273,9 +262,17 @@ extension TargetReport {
 }
 
 extension Finding {
-  /// Whether it may mean that the member lacks something; an alarm is part of a sound state.
+  /// Whether it may mean that the member lacks something that a repair is about.
+  ///
+  /// An alarm is part of a sound state. After a lost meta page or an earlier cut, and for rows that
+  /// are only suspect, only another source can do more than the warning.
   package var isSignOfLoss: Bool {
-    severity > .notice && !has(.isAlarm) && !has(.leavesDataIntact)
-      && !isOne(of: [.metaStale, .truncatedEarlier])
+    severity > .notice && !has(.isAlarm) && !has(.leavesDataIntact) && !doubtsKeys
+      && problem != .metaStale
+  }
+
+  /// Whether it warns that keys may be wrong or missing.
+  var doubtsKeys: Bool {
+    doubtsRows || severity == .warning && isOne(of: [.entriesCutOff, .truncatedEarlier])
   }
 }

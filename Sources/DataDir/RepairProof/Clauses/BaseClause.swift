@@ -37,12 +37,10 @@ struct BaseClause {
 
   /// Whether the rows show that the root page of a broken tree is the last one that etcd wrote.
   ///
-  /// After lost writes in a restored member, it may be the backup's old root page. A revision above
-  /// the consistent index shows a restore.
+  /// After lost writes in a restored member, it may be the backup's old root page.
   private func hasLastRoot(_ database: DatabaseFacts) -> Bool {
-    let isRestored = pool.own.log?.restoreIndex != nil || start.revision - 1 > start.index
-    return start.rows.last.map(database.hasIntact) == true
-      && !(isRestored && database.hasLostWrites)
+    start.rows.last.map(database.hasIntact) == true
+      && !(database.hasLostWrites && (pool.own.isRestored || database.isAfterRestore))
   }
 
   /// Returns what is not proven of the rows of a damaged database.
@@ -92,7 +90,7 @@ struct BaseClause {
       // That it is from before the restore is what the claim says, too.
       if problem == .databaseUnrestored { problem = nil }
     }
-    guard let problem else { return [] }
+    guard let problem = problem ?? database.warning else { return [] }
     return problem == .writeLost ? [.anything] : [Objection(.doubtful, .database(problem))]
   }
 
@@ -241,7 +239,7 @@ struct BaseClause {
   /// A row that any source shows as damaged needs a second copy, also if the base passes its check.
   private func touchedRows() -> [Objection] {
     let databases = pool.sources.compactMap(\.database)
-    let rows = databases.flatMap { $0.rows.filter { !$0.isIntact } }
+    let rows = databases.flatMap { $0.rows.filter { !$0.isIntact } + $0.zeroedRows }
     return doubt(.damagedPage, about: rows, unlessIn: databases)
   }
 

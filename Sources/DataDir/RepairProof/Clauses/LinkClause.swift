@@ -60,13 +60,11 @@ struct LinkClause {
   /// Only the member's own WAL shows which later rows belong to its history.
   private var isOfMember: Bool {
     if logs.areOthersEnough { return true }
-    let isRestored = pool.own.log?.restoreIndex != nil
-    if isRestored, pool.run.pieces.contains(where: \.log.isFounding) { return false }
+    if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) { return false }
     if isOfRun(pool.own.log) { return true }
     guard pool.isOfHistory(pool.own), let own = pool.own.database else { return false }
     if pool.history.rows.last?.sum.main ?? 0 <= own.lastRevision { return true }
-    // A revision above the consistent index also shows a restore.
-    guard !isRestored, let index = own.index, own.revision - 1 <= index else { return false }
+    guard !pool.own.isRestored, let index = own.index else { return false }
     return pool.own.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
   }
 

@@ -49,6 +49,9 @@ package struct SourceFacts: Sendable {
       && !database.rows.contains { puts.contains($0.content) }
   }
 
+  /// Whether its WAL or its database shows a restore.
+  var isRestored: Bool { log?.restoreIndex != nil || database?.isAfterRestore == true }
+
   /// The highest index that it shows as committed.
   var commit: UInt64 { max(log?.commit ?? 0, database?.index ?? 0, snapshotIndex) }
 
@@ -69,6 +72,10 @@ package struct DatabaseFacts: Sendable {
   package var laterRows: RowList = []
   /// The rows that a digest shows to have changed since it was written.
   package var changedRows: RowList = []
+  /// The rows in whose values `verify` has seen zeros.
+  package var zeroedRows: RowList = []
+  /// A warning about its rows that does not tell which are wrong; nil for none.
+  package var warning: Problem?
   /// Whether every reachable page and row passes.
   package var isWhole = false
   /// Whether every reachable page is well-formed, so that etcd may have served from it.
@@ -107,6 +114,9 @@ package struct DatabaseFacts: Sendable {
   /// Describes a file of which nothing can be read.
   package init(path: String) { self.path = path }
 
+  /// Whether it has more revisions than entries, as only a restore leaves them.
+  package var isAfterRestore: Bool { revision - 1 > index ?? .max }
+
   /// The last put of its tree.
   var newestPut: HashedRow? { rows.last { $0.isReached && $0.isIntact && $0.isPut } }
 
@@ -120,7 +130,7 @@ package struct DatabaseFacts: Sendable {
 
   /// Whether it has a row, and nothing speaks against the bytes of that copy.
   package func hasIntact(_ row: HashedRow) -> Bool {
-    rows.at(row.revision).contains { $0.isIntact && $0.isSame(as: row) }
+    rows.at(row.revision).contains { $0.isIntact && $0.isSame(as: row) } && !zeroedRows.has(row)
   }
 }
 
