@@ -171,7 +171,8 @@ struct StrayFilesTests {
       "\(entries)"
     )
     let sound = try folder.repair("m")
-    #expect(sound.status == 0 && sound.output.contains(/not proven.*cut committed/), "\(sound)")
+    #expect(sound.status == 0 && sound.output.hasPrefix("nothing to repair"), "\(sound)")
+    #expect(sound.output.contains(/LOSES.*wal\.broken.*\n +cut\n/), "\(sound)")
     try folder.damage("m") { $0.replaceSubrange(..<8_192, with: repeatElement(0, count: 8_192)) }
     let plan = try folder.repair("m")
     #expect(plan.status == 4 && plan.output.contains(/LOSES.*wal\.broken.*\n +cut\n/), "\(plan)")

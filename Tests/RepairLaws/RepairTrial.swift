@@ -145,7 +145,10 @@ struct RepairTrial {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
     if let grade = plan.proof?.grade {
-      try choices.hold(plan.losses.isEmpty == (grade == .whole), "the grade and the losses disagree")
+      try choices.hold(
+        plan.losses.isEmpty == (grade == .whole),
+        "the grade and the losses disagree"
+      )
     }
     let errors = plan.report.findings.filter { $0.severity == .error && $0.has(.foundByReplay) }
     try choices.hold(

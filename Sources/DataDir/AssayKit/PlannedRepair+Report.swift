@@ -43,7 +43,8 @@ extension PlannedRepair {
   private var outlook: String {
     let path = shown(plan.path)
     guard plan.report.kind == .dataDir else { return "\(path) has no error" }
-    return obstacle ?? "etcd starts on \(path) \(plan.losesData ? "as it is" : "and serves everything")"
+    return obstacle
+      ?? "etcd starts on \(path) \(plan.losesData ? "as it is" : "and serves everything")"
   }
 
   /// The outcome of each clause of the proof, a line each; empty if none is shown.

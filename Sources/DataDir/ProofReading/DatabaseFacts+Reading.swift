@@ -70,7 +70,8 @@ extension DatabaseFacts {
     zeroedRows = rows(with: .valueZeroed, .warning, in: report)
     // A finding that stands for many rows names only the last.
     warning =
-      report.findings.first { $0.doubtsRows && ($0.problem != .valueZeroed || $0.count > 1) }?.problem
+      report.findings.first { $0.doubtsRows && ($0.problem != .valueZeroed || $0.count > 1) }?
+      .problem
     if report.findings.contains(where: { $0.problem == .databaseRestored }) {
       contradiction = .databaseRestored
     }
@@ -85,7 +86,8 @@ extension DatabaseFacts {
   }
 
   /// Returns the rows of the tree that have some finding.
-  private func rows(with problem: Problem, _ severity: Severity, in report: TargetReport) -> RowList {
+  private func rows(with problem: Problem, _ severity: Severity, in report: TargetReport) -> RowList
+  {
     let found = report.findings.filter { $0.problem == problem && $0.severity == severity }
     let revisions = Set(found.compactMap(\.place.revision?.key?.revision))
     return revisions.isEmpty ? [] : rows.keeping { $0.isReached && revisions.contains($0.revision) }

@@ -42,7 +42,7 @@ extension Difference {
         names: objection.names
       )
     }
-    losses += [replacedKeys].compactMap { $0 }
+    losses += doubts
     var rest: [Change] = []
     for change in changes {
       // What another history has is told as that, and not as a later write.

@@ -33,8 +33,8 @@ package struct Difference {
   package private(set) var changes: [Change] = []
   /// The leases, users and roles, and the setting whether auth is on.
   package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
-  /// The keys that the member's database has otherwise, if that may be a foreign one.
-  private(set) var replacedKeys: HashedLoss?
+  /// The keys that the result has, and may have wrong: a database has them otherwise.
+  private(set) var doubts: [HashedLoss] = []
   /// Whether all missing entries are known to come after the last entry of the result.
   ///
   /// False if the result is a salvage, or its database may belong to another history.
@@ -59,15 +59,15 @@ package struct Difference {
     names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
-    guard let own = sources.first?.database else { return }
-    let isUnlinked =
-      proof.outcome(of: .link) != .holds
-      && (own.contradiction != nil || sources[0].hasNoRowOfItsLog)
-    guard isUnlinked || result.mayBeForeign(sources[0]) else { return }
-    let stored = NewestRows(liveIn: own.rows, where: \.isReached).all
-    let keys = Set(stored.filter { !result.shows($0.content) }.map(\.content.key))
-    if keys.isEmpty { return }
-    replacedKeys = HashedLoss(kind: .doubtful, subject: .unprovenSource(own.path), keys: keys)
+    doubt(.keptRows(.disputed), about: sources.flatMap(rows.rejectedKeys))
+    guard let own = sources.first?.database, result.mayBeForeign(sources[0]) else { return }
+    let stored = NewestRows(liveIn: own.rows, where: \.isReached).all.map(\.content)
+    doubt(.unprovenSource(own.path), about: stored.filter { !result.shows($0) }.map(\.key))
+  }
+
+  private mutating func doubt(_ subject: DataLoss.Subject, about keys: [UInt64]) {
+    guard !keys.isEmpty else { return }
+    doubts.append(HashedLoss(kind: .doubtful, subject: subject, keys: Set(keys)))
   }
 
   /// These have no revisions, so an older source counts only if the result may have lost some.

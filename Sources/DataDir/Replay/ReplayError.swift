@@ -1,7 +1,9 @@
 package import Applying
 
 /// The log has other entries than `verify` found, so it must be surveyed again.
-struct UnexpectedEntries: Error {}
+struct UnexpectedEntries: Error, CustomStringConvertible {
+  var description: String { "the WAL has changed while it was read; is etcd still running?" }
+}
 
 /// Why a path cannot be replayed.
 package enum ReplayError: Error, Sendable {

@@ -60,7 +60,9 @@ struct LinkClause {
   /// Only the member's own WAL shows which later rows belong to its history.
   private var isOfMember: Bool {
     if logs.areOthersEnough { return true }
-    if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) { return false }
+    if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) {
+      return false
+    }
     if isOfRun(pool.own.log) { return true }
     guard pool.isOfHistory(pool.own), let own = pool.own.database else { return false }
     if pool.history.rows.last?.sum.main ?? 0 <= own.lastRevision { return true }

@@ -71,7 +71,7 @@ extension ReplayReport {
           .outcomesUnknown,
           at: Place(file: file, bucket: EtcdBucket.key.rawValue, index: logFirstIndex),
           observed:
-            "no row from any entry, although they put \(countedGrouped(deniedKeyCount, "key"))",
+            "no row from any put, although the WAL puts \(countedGrouped(deniedKeyCount, "key"))",
           expected: "the rows of these puts",
           consequence: "either an alarm or auth has refused every write, or the database is that "
             + "of another cluster with the same ids; if it was copied here, give `assay repair` "
