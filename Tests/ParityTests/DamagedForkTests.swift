@@ -182,6 +182,10 @@ struct DamagedForkTests {
       "cp old/member/snap/*.snap m/member/snap && assay verify -v m later.db"
     )
     #expect(report.status == 0 && !report.output.contains("lacks entries"), "\(report)")
+    for line in ["assay verify m", "assay repair m", "assay repair m later.db"] {
+      let run = try folder.run(line)
+      #expect(run.status == 0, "\(line): \(run)")
+    }
   }
 
   @Test func `an old copy is not said to have all entries if a snapshot file is later`() throws {

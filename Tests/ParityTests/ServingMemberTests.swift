@@ -43,7 +43,7 @@ struct ServingMemberTests {
 
   @Test func `a repair that keeps a value with a page of zeros is not whole`() throws {
     try serveAndZeroValue()
-    try folder.run("truncate -s 100000 m/member/wal/*.wal")
+    try folder.cutLog(of: "m", before: "later")
     let plan = try folder.run("assay repair m -w json")
     #expect(plan.status == 4 && plan.output.contains(/"grade": ?"unproven"/), "\(plan)")
     #expect(try folder.keys(namedBy: plan) == ["large"], "\(plan)")

@@ -1,6 +1,6 @@
 package import DataDirCheck
 internal import DataDirReading
-package import Findings
+internal import Findings
 internal import Histories
 package import RepairProof
 internal import SchemaFormat
@@ -159,7 +159,7 @@ extension DatabaseFacts {
 
 extension Finding {
   /// Whether it warns that rows may be wrong or missing.
-  package var doubtsRows: Bool {
+  fileprivate var doubtsRows: Bool {
     severity == .warning && (problem.layer == .mvcc || problem == .outcomesUnknown)
   }
 }

@@ -59,8 +59,12 @@ package struct Difference {
     names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
-    doubt(.keptRows(.disputed), about: sources.flatMap(rows.rejectedKeys))
-    guard let own = sources.first?.database, result.mayBeForeign(sources[0]) else { return }
+    doubt(.keptRows(.disputed), about: sources.compactMap(\.database).flatMap(result.guessedKeys))
+    guard let own = sources.first?.database else { return }
+    let isUnlinked =
+      proof.outcome(of: .link) != .holds
+      && (own.contradiction != nil || sources[0].hasNoRowOfItsLog)
+    guard isUnlinked || result.mayBeForeign(sources[0]) else { return }
     let stored = NewestRows(liveIn: own.rows, where: \.isReached).all.map(\.content)
     doubt(.unprovenSource(own.path), about: stored.filter { !result.shows($0) }.map(\.key))
   }
@@ -142,6 +146,15 @@ struct ServedState {
   /// Whether the key of a put has its value, or that of a deletion is absent.
   func shows(_ content: WrittenContent) -> Bool {
     self[content.key]?.content.value ?? 0 == content.value
+  }
+
+  /// Returns the keys whose row a guess has put in the place of one that a database has readable.
+  func guessedKeys(beside database: DatabaseFacts) -> [UInt64] {
+    guard !isExact else { return [] }
+    return newest.all.filter { row in
+      let stored = database.rows.at(row.revision).filter { $0.isReached && $0.isReadable }
+      return stored.contains { $0.content != row.content }
+    }.map(\.content.key)
   }
 
   func isObjected(to source: SourceFacts) -> Bool { objections.contains { $0.path == source.path } }

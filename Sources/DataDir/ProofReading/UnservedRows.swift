@@ -41,7 +41,8 @@ struct UnservedRows {
   /// Returns each such key of a source, with the revision of the change.
   func keys(of source: SourceFacts) -> [(key: UInt64, revision: Int64)] {
     guard let database = source.database else { return [] }
-    let newest = newest(of: database)
+    let newest =
+      trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
     let isRival = result.isRival(source)
     // Clients may have read any row of a member's foreign database. A consistent index that is
     // too low does not make a database foreign: its rows match its WAL.
@@ -70,19 +71,6 @@ struct UnservedRows {
     }
     return changed.map { ($0.content.key, $0.sum.main) }
       + deleted.map { ($0.content.key, database.revision) }
-  }
-
-  /// Returns the keys whose newest row in a source a result has with other bytes, by a guess.
-  func rejectedKeys(of source: SourceFacts) -> [UInt64] {
-    guard !result.isExact, let database = source.database else { return [] }
-    return newest(of: database).all.filter { row in
-      row.isReadable && !result.shows(row.content) && isOtherCopy(row)
-        && !isReplaced(row, of: database)
-    }.map(\.content.key)
-  }
-
-  private func newest(of database: DatabaseFacts) -> NewestRows {
-    trees.first { $0.database.path == database.path }?.newest ?? Self.newestRows(of: database)
   }
 
   /// Whether the result has the same write, and one of the two rows is damaged.

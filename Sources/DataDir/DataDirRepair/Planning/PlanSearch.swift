@@ -131,7 +131,9 @@ struct PlanSearch {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
     let hasSigns = report.findings.contains(where: \.isSignOfLoss) || !report.digests.isEmpty
     let mayLackData = goal.isNewest || input.isMended || hasSigns || !related.relatives.isEmpty
-    guard mayLackData || report.findings.contains(where: \.doubtsKeys) else { return plan }
+    guard mayLackData || report.findings.contains(where: { $0.severity == .warning }) else {
+      return plan
+    }
     let claim = try prover.claims.claim(of: plan, RepairPromise(report))
     try plan.take(claim, in: input.pool)
     guard mayLackData, !plan.objections.allSatisfy(\.isOfWarning) else { return plan }

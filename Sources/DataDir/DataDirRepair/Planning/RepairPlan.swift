@@ -264,15 +264,10 @@ extension TargetReport {
 extension Finding {
   /// Whether it may mean that the member lacks something that a repair is about.
   ///
-  /// An alarm is part of a sound state. After a lost meta page or an earlier cut, and for rows that
-  /// are only suspect, only another source can do more than the warning.
+  /// `verify` and `repair` both ask this, and so agree. An alarm is part of a sound state. After a
+  /// lost meta page or an earlier cut, only another source can do more than the warning.
   package var isSignOfLoss: Bool {
-    severity > .notice && !has(.isAlarm) && !has(.leavesDataIntact) && !doubtsKeys
-      && problem != .metaStale
-  }
-
-  /// Whether it warns that keys may be wrong or missing.
-  var doubtsKeys: Bool {
-    doubtsRows || severity == .warning && isOne(of: [.entriesCutOff, .truncatedEarlier])
+    severity > .notice && [.wal, .bolt, .cross].contains(problem.layer) && !has(.isAlarm)
+      && !has(.leavesDataIntact) && !isOne(of: [.metaStale, .truncatedEarlier])
   }
 }
