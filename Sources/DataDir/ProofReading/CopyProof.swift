@@ -37,6 +37,11 @@ package struct CopyProof {
     for position in facts.indices where position == 0 || position >= sources.count {
       facts[position].isOwn = true
     }
+    // A healthy member can have these warnings, and its copy has the same rows.
+    for position in facts.indices {
+      facts[position].database?.warning = nil
+      facts[position].database?.zeroedRows = []
+    }
     // A single file lacks the later writes of its member anyway, whatever its free pages show.
     if !facts[0].isDirectory {
       facts[0].snapshotIndex = 0

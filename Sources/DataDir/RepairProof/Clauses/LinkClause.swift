@@ -73,8 +73,8 @@ struct LinkClause {
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
     if case .restored(_, let isVouchedFor) = pool.claim.base {
       // After `--bump-revision`, the revisions no longer show which backup was restored.
-      return pool.own.log?.restoreIndex == start.index
-        && (isVouchedFor || start.revision == database.revision && isConfirmedByMember)
+      let isShown = start.revision == database.revision && isConfirmedByMember && !hidesRestore
+      return pool.own.log?.restoreIndex == start.index && (isVouchedFor || isShown)
     }
     guard !isStranger(database, in: base) else { return false }
     // A database is not that of the WAL beside it if it is older than a snapshot there, since etcd
@@ -124,6 +124,21 @@ struct LinkClause {
       && tree.index.flatMap { pool.history.moments[$0]?.revision } == tree.revision
     return (shared.first?.sum.main ?? .max <= start.revision || start.rows.isEmpty)
       && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
+  }
+
+  /// Whether the member has lost the rows around its restore, and a write among them can have failed.
+  ///
+  /// A backup that is one revision earlier or later then leads to the same later rows.
+  private var hidesRestore: Bool {
+    guard let tree = pool.own.database else { return true }
+    let rows = pool.history.rows
+    let before = start.rows.last(where: tree.hasIntact)?.sum.main ?? 0
+    let after = rows.after(start.revision).first(where: tree.hasIntact)?.sum.main ?? .max
+    let isLost = rows.after(before).prefix { $0.sum.main < after }.contains { row in
+      row.sum.main > tree.compaction.scheduled || row.isSame(as: pool.served[row.content.key])
+    }
+    let end = pool.history.entry(making: after) ?? .max
+    return isLost && pool.run.writes.contains { $0.index < end && !$0.isUnconditional }
   }
 
   /// Any key of the result may be foreign, and any key of the member may be missing.
