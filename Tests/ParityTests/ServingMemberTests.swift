@@ -20,7 +20,7 @@ struct ServingMemberTests {
     try folder.restore("origin.db", as: "m")
   }
 
-  /// Lets `m` take a write, and leaves one copy of each row in its database.
+  /// Writes a key to `m`, defragments it, and zeroes one page inside the value of `large`.
   private func serveAndZeroValue() throws {
     let server = try folder.start("m")
     try server.control("put", "later", "value")

@@ -39,7 +39,7 @@ extension PlannedRepair {
       + (ProofReport(plan).map { [$0.line] } ?? [])
   }
 
-  /// What becomes of a path that needs no repair.
+  /// The text after "nothing to repair".
   private var outlook: String {
     let path = shown(plan.path)
     guard plan.report.kind == .dataDir else { return "\(path) has no error" }
@@ -47,7 +47,7 @@ extension PlannedRepair {
       ?? "etcd starts on \(path) \(plan.losesData ? "as it is" : "and serves everything")"
   }
 
-  /// The outcome of each clause of the proof, a line each; empty if none is shown.
+  /// One line for each clause of the proof; empty if the report has no proof.
   package var clauseLines: [String] { ProofReport(plan)?.clauseLines ?? [] }
 
   /// What keeps etcd from serving although the files need no repair; nil if nothing does.

@@ -13,7 +13,7 @@ internal import Unpacking
 public struct PlannedRepair: Sendable {
   /// What the plan has come to.
   public enum Outcome: Sendable {
-    /// Nothing needs to be repaired; ``losses`` has what the member may lack all the same.
+    /// Nothing needs to be repaired; ``losses`` may still list data that the member has lost.
     case sound
     /// The repair can be carried out.
     case possible

@@ -9,7 +9,7 @@ struct ProofReport {
   private let proof: Proof
   private let basis: ProofBasis
 
-  /// Returns nil for a refusal, and for a sound member that lacks nothing.
+  /// Returns nil if the plan is refused, or if the member is sound and has no losses.
   init?(_ plan: RepairPlan) {
     if case .refused = plan.verdict { return nil }
     if case .sound = plan.verdict, !plan.losesData { return nil }

@@ -37,7 +37,7 @@ package struct CopyProof {
     for position in facts.indices where position == 0 || position >= sources.count {
       facts[position].isOwn = true
     }
-    // A healthy member can have these warnings, and its copy has the same rows.
+    // Ignore warnings about rows: they also occur on healthy members, whose backups must succeed.
     for position in facts.indices {
       facts[position].database?.warning = nil
       facts[position].database?.zeroedRows = []

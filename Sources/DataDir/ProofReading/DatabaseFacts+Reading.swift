@@ -68,7 +68,7 @@ extension DatabaseFacts {
     }
     changedRows = rows(with: .rowChangedSinceDigest, .error, in: report)
     zeroedRows = rows(with: .valueZeroed, .warning, in: report)
-    // A finding that stands for many rows names only the last.
+    // A summary of many zeroed values names only one row, so it puts all rows in doubt.
     warning =
       report.findings.first { $0.doubtsRows && ($0.problem != .valueZeroed || $0.count > 1) }?
       .problem
@@ -158,7 +158,7 @@ extension DatabaseFacts {
 }
 
 extension Finding {
-  /// Whether it warns that rows may be wrong or missing.
+  /// Whether this finding is a warning that rows may be wrong or missing.
   fileprivate var doubtsRows: Bool {
     severity == .warning && (problem.layer == .mvcc || problem == .outcomesUnknown)
   }

@@ -33,7 +33,7 @@ package struct Difference {
   package private(set) var changes: [Change] = []
   /// The leases, users and roles, and the setting whether auth is on.
   package private(set) var names: [(bucket: EtcdBucket, names: [[UInt8]])] = []
-  /// The keys that the result has, and may have wrong: a database has them otherwise.
+  /// The keys that may be wrong in the result, because a source database has different rows.
   private(set) var doubts: [HashedLoss] = []
   /// Whether all missing entries are known to come after the last entry of the result.
   ///
@@ -148,7 +148,7 @@ struct ServedState {
     self[content.key]?.content.value ?? 0 == content.value
   }
 
-  /// Returns the keys whose row a guess has put in the place of one that a database has readable.
+  /// Returns the keys whose row in an inexact result differs from a readable row at that revision.
   func guessedKeys(beside database: DatabaseFacts) -> [UInt64] {
     guard !isExact else { return [] }
     return newest.all.filter { row in

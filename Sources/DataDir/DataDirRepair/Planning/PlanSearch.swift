@@ -126,7 +126,7 @@ struct PlanSearch {
     return least ?? input.refused(refusal ?? .noDatabase(nil))
   }
 
-  /// Leaves a member on which etcd serves as it is, with what its proof names, unless files can help.
+  /// Plans for a member without errors: it stays unchanged unless a loss needs action.
   private mutating func planForSoundMember() throws -> RepairPlan {
     var plan = RepairPlan(report, on: input.fileSystem, .sound)
     let hasSigns = report.findings.contains(where: \.isSignOfLoss) || !report.digests.isEmpty
@@ -157,12 +157,12 @@ struct PlanSearch {
     return input.refused(lack.isOfEntries && input.isMended ? .wouldForget(lack) : .undecided(lack))
   }
 
-  /// Whether a loss is a reason to repair a sound member, or to keep it from starting.
+  /// Whether this loss needs a repair or a refusal, although the member has no error.
   ///
-  /// A bare index is one only with `countsIndex`: `verify` has warned, or others rely on the member.
+  /// With `countsIndex`, a missing raft index is enough, even if no key is known to be lost.
   private func needsAction(_ loss: DataLoss, countsIndex: Bool) -> Bool {
     switch loss.subject {
-    // No repair brings back what etcd has dropped or cut off before it went on.
+    // etcd has already run without these writes, so a repair cannot restore them.
     case .writesOfOthers, .v2Keys, .leasesOfKeys, .truncatedWrites: false
     case .cutEntries(_, let path): related.relatives.contains { $0.source.path == path }
     case .unusedSource(let path): !loss.keys.isEmpty || report.digests.contains { $0.path == path }

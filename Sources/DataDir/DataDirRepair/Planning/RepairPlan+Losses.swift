@@ -76,7 +76,7 @@ extension DataLoss {
   /// Whether it only says that a bucket besides `key` may lack something.
   var mayBeOfOtherBucket: Bool { kind == .mayBeLost && !isOfKeys }
 
-  /// Whether it only repeats a warning of `verify` about rows that are kept.
+  /// Whether this loss is only a doubt about kept rows, from a warning or a damaged page.
   var isOfWarning: Bool {
     if case .database(let problem) = subject { return problem.severity == .warning }
     return subject == .keptRows(.damagedPage)

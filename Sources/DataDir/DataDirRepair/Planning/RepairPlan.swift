@@ -110,7 +110,7 @@ package struct RepairPlan: Sendable {
   package internal(set) var goal = RepairGoal()
   /// The decision.
   package var verdict: Verdict
-  /// What is proven of the result; nil for a refusal, and for a sound member that nothing doubts.
+  /// What is proven of the result; nil for a refusal, and if a sound member needed no proof.
   package internal(set) var proof: Proof?
   /// What that proof rests on.
   package internal(set) var basis: ProofBasis?
@@ -188,7 +188,7 @@ package struct RepairPlan: Sendable {
   /// Whether it is not proven that the result has all that the directory may hold.
   package var losesData: Bool { !losses.isEmpty }
 
-  /// Whether it is a repair that is written only with `--accept-loss`.
+  /// Whether this plan is a repair that needs `--accept-loss`.
   package var needsAcceptance: Bool { if case .repair = verdict { losesData } else { false } }
 
   /// The keys that change although no entry shows the member's value to be wrong, in order.
@@ -262,10 +262,10 @@ extension TargetReport {
 }
 
 extension Finding {
-  /// Whether it may mean that the member lacks something that a repair is about.
+  /// Whether this finding may indicate lost writes.
   ///
-  /// `verify` and `repair` both ask this, and so agree. An alarm is part of a sound state. After a
-  /// lost meta page or an earlier cut, only another source can do more than the warning.
+  /// Both `verify` and `repair` use it. An alarm is no damage. A stale meta page and an earlier
+  /// truncation are left out, because the member's own files cannot repair them.
   package var isSignOfLoss: Bool {
     severity > .notice && [.wal, .bolt, .cross].contains(problem.layer) && !has(.isAlarm)
       && !has(.leavesDataIntact) && !isOne(of: [.metaStale, .truncatedEarlier])

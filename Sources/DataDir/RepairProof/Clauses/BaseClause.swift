@@ -37,7 +37,7 @@ struct BaseClause {
 
   /// Whether the rows show that the root page of a broken tree is the last one that etcd wrote.
   ///
-  /// After lost writes in a restored member, it may be the backup's old root page.
+  /// If the disk of a restored member has lost writes, the root page may still be from the backup.
   private func hasLastRoot(_ database: DatabaseFacts) -> Bool {
     start.rows.last.map(database.hasIntact) == true
       && !(database.hasLostWrites && (pool.own.isRestored || database.isAfterRestore))

@@ -126,9 +126,9 @@ struct LinkClause {
       && (shared.last?.sum.main ?? 0 > start.revision || isLevel)
   }
 
-  /// Whether the member has lost the rows around its restore, and a write among them can have failed.
+  /// Whether rows near the restore point are missing, and a conditional write lies in that range.
   ///
-  /// A backup that is one revision earlier or later then leads to the same later rows.
+  /// That write may have failed, so a backup one revision off can produce the same later rows.
   private var hidesRestore: Bool {
     guard let tree = pool.own.database else { return true }
     let rows = pool.history.rows

@@ -72,7 +72,7 @@ package struct DatabaseFacts: Sendable {
   package var laterRows: RowList = []
   /// The rows that a digest shows to have changed since it was written.
   package var changedRows: RowList = []
-  /// The rows in whose values `verify` has seen zeros.
+  /// The rows whose value contains a whole page of zeros.
   package var zeroedRows: RowList = []
   /// A warning about its rows that does not tell which are wrong; nil for none.
   package var warning: Problem?
@@ -114,7 +114,7 @@ package struct DatabaseFacts: Sendable {
   /// Describes a file of which nothing can be read.
   package init(path: String) { self.path = path }
 
-  /// Whether it has more revisions than entries, as only a restore leaves them.
+  /// Whether its revision is too high for its consistent index, which happens only after a restore.
   package var isAfterRestore: Bool { revision - 1 > index ?? .max }
 
   /// The last put of its tree.
