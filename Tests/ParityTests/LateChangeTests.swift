@@ -54,7 +54,13 @@ struct LateChangeTests {
     try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line)")
   }
 
-  @Test func `the WAL of a removed member does not hide that the others may have gone on`() throws {
+  /// What the files of a removed member show of its removal.
+  enum Removal: CaseIterable { case asWritten, uncommitted, behindDamage }
+
+  @Test(arguments: Removal.allCases)
+  func `the WAL of a removed member does not hide that the others may have gone on`(
+    removal: Removal
+  ) throws {
     let cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2", "m3", "m4"])
     try cluster.start(0, 1, 2, 3, options: Self.options)
     try cluster.putAndBackUp("shared")
@@ -62,6 +68,19 @@ struct LateChangeTests {
     try change(cluster, "remove", "m2")
     try writeOn(cluster, until: 0, 3)
     cluster.kill()
+    if removal != .asWritten {
+      // The leader may stop talking to a member before that has learned of the commit.
+      try cluster.run(
+        """
+        end=$(assay wal dump m2 | awk '/conf change remove/ { print $2 + $3 }') &&
+        dd if=/dev/zero of=$(echo m2/member/wal/*.wal) bs=1 seek=$end count=4096 conv=notrunc &&
+        head -c -32 shared1.db >m2/member/snap/db
+        """
+      )
+    }
+    if removal == .behindDamage {
+      try cluster.run("LC_ALL=C sed -i 's/value of shared/VALUE of shared/' m2/member/wal/*.wal")
+    }
     #expect(try run("repair m3 m2 --alone --output new").status == 4)
     let repair = try run("repair m3 m2 --alone --output new --accept-loss")
     #expect(

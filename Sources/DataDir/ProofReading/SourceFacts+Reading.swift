@@ -26,6 +26,11 @@ extension SourceFacts {
     skippedWrites = try source.log().skippedWrites
     snapshotIndex = Self.snapshotIndex(of: report)
     configurations = parts.configurations
+    configuredIndex = max(
+      parts.lastIndexWithMembers,
+      parts.snap?.loaded?.index ?? 0,
+      database?.index ?? 0
+    )
     usesV2 = try source.usesV2()
     v2Snapshots = (parts.snap?.candidates ?? []).compactMap { file in
       guard file.fault == nil, case .snapshot(_, let index) = file.kind else { return nil }

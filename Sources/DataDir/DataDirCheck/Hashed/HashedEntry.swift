@@ -31,6 +31,9 @@ package struct HashedEntry: BitwiseCopyable, Sendable {
     )
   }
 
+  /// Whether it changes the members of a cluster that is founded already.
+  package var changesMembers: Bool { !isUnique && hash != 0 }
+
   /// Whether another entry has the same index, term and data.
   package func isSame(as other: HashedEntry) -> Bool {
     (index, term, hash) == (other.index, other.term, other.hash)

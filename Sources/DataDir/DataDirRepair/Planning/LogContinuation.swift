@@ -255,7 +255,8 @@ extension EntrySequence {
   /// Reads the changes of the members after an index.
   func memberChanges(after start: UInt64) throws -> [LoggedEntry] {
     // The founders have no hash; any other entry without a request and without a hash is empty.
-    guard entries.after(start).contains(where: { !$0.isUnique && ($0.hash != 0 || $0.term == 1) })
+    guard
+      entries.after(start).contains(where: { $0.changesMembers || !$0.isUnique && $0.term == 1 })
     else { return [] }
     var found: [LoggedEntry] = []
     try forEach(after: start) { entry, data in

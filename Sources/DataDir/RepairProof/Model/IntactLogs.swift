@@ -5,12 +5,13 @@ internal import SchemaFormat
 /// Which WALs of a claim show their end and reach every mark of their member.
 ///
 /// `KnownEnds` tells whether these meet every quorum.
-
 struct IntactLogs {
   /// The directories whose WAL has its end, and reaches every mark of its member.
   let sources: [SourceFacts]
   /// The members after the last committed entry, and after each later change.
   let configurations: [[MemberRecord]]
+  /// Whether an entry behind damage changes the members again, so that no quorum is known.
+  private let hasUnreadChange: Bool
   private let pool: Pool
   /// The directory of each member that goes furthest; the repaired one stands for its member.
   private let members: [SourceFacts]
@@ -33,8 +34,15 @@ struct IntactLogs {
       !hasRequest && source.isDirectory && source.log?.end.isKnown == true
         && !members.contains { $0.memberID == source.memberID }
     }
-    let newest = members.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
-    configurations = newest.first?.configurations ?? []
+    let history = pool.sources.filter {
+      $0.path == own.path || $0.log != nil && pool.isOfHistory($0)
+    }
+    let directories = history.filter { $0.path == own.path || $0.isDirectory }
+    configurations = Self.configurations(in: directories)
+    let configured = directories.map(\.configuredIndex).max() ?? 0
+    hasUnreadChange = history.contains {
+      $0.log?.entries.after(configured).contains(where: \.changesMembers) == true
+    }
     let dropsVoters = isAlone && configurations.contains { $0.voterIDs.count > 1 }
     sources = members.filter { member in
       guard let log = member.log else {
@@ -51,12 +59,19 @@ struct IntactLogs {
       let mayBeAnswered = log.end == .torn && log.committed.last?.upperBound ?? 0 > log.lastIndex
       return log.end.isKnown && !(mayBeAnswered && isAlone)
         && (!vouches || log.end != .torn || member.database?.isWhole == true)
-
         && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
         && pool.lastAppliedEntry(of: member) <= log.lastIndex
         && !(member.isOwn && member.database?.lastRevision ?? 0 > pool.history.revision
           && pool.history.isComplete && pool.claim.lastIndex >= log.lastIndex)
     }
+  }
+
+  /// Any WAL that goes beyond the last known commit may have a change that was committed too.
+  private static func configurations(in directories: [SourceFacts]) -> [[MemberRecord]] {
+    let known = directories.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
+    guard let newest = known.first else { return [] }
+    let longer = known.dropFirst().filter { $0.log?.lastIndex ?? 0 > newest.commit }
+    return newest.configurations + longer.flatMap { $0.configurations.dropFirst() }
   }
 
   /// Whether the member's own WAL has all that it ever stored.
@@ -103,7 +118,7 @@ struct IntactLogs {
   private func meetEveryQuorum(withOwn: Bool) -> Bool {
     let commit = pool.sources.filter(counts).map(\.commit).max() ?? 0
     let ends = KnownEnds(sources.filter { withOwn || !$0.isOwn })
-    return !configurations.isEmpty
+    return !configurations.isEmpty && !hasUnreadChange
       && configurations.allSatisfy { ends.meetEveryQuorum(of: $0.voterIDs, commit: commit) }
   }
 }
@@ -152,5 +167,4 @@ extension Pool {
     return history.entry(making: revision) ?? overlap.maker(of: revision)?.index
       ?? min(UInt64(clamping: revision - 1), claim.start.index)
   }
-
 }
