@@ -184,7 +184,7 @@ struct DamagedForkTests {
     #expect(report.status == 0 && !report.output.contains("lacks entries"), "\(report)")
     for line in ["assay verify m", "assay repair m", "assay repair m later.db"] {
       let run = try folder.run(line)
-      #expect(run.status == 0, "\(line): \(run)")
+      #expect(run.status == 0 && !run.output.contains("LOSES entries"), "\(line): \(run)")
     }
   }
 
