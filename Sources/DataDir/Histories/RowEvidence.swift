@@ -41,7 +41,11 @@ enum RowEvidence {
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
   /// and leaves their key or their value.
-  static func compareRows(_ one: SourceReader, _ other: SourceReader) throws -> Outcome {
+  ///
+  /// Twins can have the same rows by chance, so without a shared entry it takes more of them.
+  static func compareRows(_ one: SourceReader, _ other: SourceReader, shareEntry: Bool) throws
+    -> Outcome
+  {
     var rest = try other.rows().rows[...]
     var pairs: [(left: HashedRow, right: HashedRow, sameCount: Int, shared: Int64?)] = []
     var (sameCount, shared) = (0, Int64?.none)
@@ -66,7 +70,7 @@ enum RowEvidence {
         left.content.key == right.content.key || left.content.value == right.content.value
       // After a real fork, later rows differ too. If they agree, this may be a flipped bit.
       let hasSameSize = left.sum.byteCount == right.sum.byteCount
-      let mayBeFlip = hasSameSize && pairs.count <= 2 && sameCount - before >= 8
+      let mayBeFlip = hasSameSize && pairs.count <= 2 && sameCount - before >= (shareEntry ? 1 : 8)
       let isLikeDamage = isNear && hasSameSize || mayBeFlip
       let areProven =
         (one.isSealed && !mayBeFlip || proofs[0].contains(left.content))

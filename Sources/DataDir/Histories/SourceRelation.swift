@@ -72,7 +72,8 @@ package struct SourceRelation: Equatable, Sendable {
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
     let isRenumbered = one.damage.lacksRestoredData || other.damage.lacksRestoredData
     if !isRefuted || logs.isSilent && !isRenumbered {
-      rows = try RowEvidence.compareRows(one, other)
+      let shareEntry = if case .sameEntry = logs.shared { true } else { false }
+      rows = try RowEvidence.compareRows(one, other, shareEntry: shareEntry)
     }
     (sharedRevision, differingRevision) = (rows.revision, rows.similarRevision)
     hasCommonPast = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil

@@ -115,7 +115,7 @@ extension BackendFacts {
 }
 
 extension DatabaseChoice {
-  /// Returns what a WAL shows to be wrong in this database.
+  /// Returns what a WAL shows to be wrong in this database, or that it cannot explain its rows.
   ///
   /// A backup has no WAL, so it looks sound although it has inherited a lost write from the member.
   ///
@@ -133,6 +133,7 @@ extension DatabaseChoice {
     let ownUsers = own.findings.filter { $0.problem == .passwordEmpty }.map(\.place.key?.bytes)
     return checked.rootFindings.filter { finding in
       finding.problem == .passwordEmpty && !ownUsers.contains(finding.place.key?.bytes)
+        || isCommitted && finding.problem == .outcomesUnknown
         || isCommitted && finding.severity == .error
           && finding.isOne(of: [.writeLost, .rowLost, .rowChanged, .stateChanged])
     }
