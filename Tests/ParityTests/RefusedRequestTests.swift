@@ -110,6 +110,17 @@ struct RefusedRequestTests {
     #expect(try servedKeys() == ["/app/new", "last"])
   }
 
+  @Test func `a salvage names each key whose transaction it cannot decide`() throws {
+    try server.control("put", "plain", "value")
+    try server.control("put", "held", "value")
+    try #require(try !transact(#"value("/lock") = "me""#, "put failed value"))
+    try #require(try !transact(#"value("/lock") = "me""#, "del held"))
+    try server.control("put", "last", "value")
+    server.kill()
+    let plan = try folder.run("rm m/member/snap/db && assay repair m -w json")
+    #expect(try folder.keys(namedBy: plan) == ["failed", "held"], "\(plan)")
+  }
+
   /// `etcdctl endpoint health` lists the alarms, which makes an entry.
   @Test func `a list of alarms does not put the entries of the WAL in doubt`() throws {
     let added = (10..<22).map { "new\($0)" }

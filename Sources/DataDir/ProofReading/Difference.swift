@@ -42,8 +42,15 @@ package struct Difference {
 
   /// Compares the result of a claim with the sources of its proof.
   ///
+  /// Unless the result is exact, the keys for which a salvage has guessed an outcome are doubted.
+  ///
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources
-  package init(of claim: Claim, by proof: Proof, in sources: [SourceFacts]) {
+  package init(
+    of claim: Claim,
+    by proof: Proof,
+    in sources: [SourceFacts],
+    guessedKeys: Set<UInt64> = []
+  ) {
     let result = ServedState(claim, proof)
     knowsOrder = proof.outcome(of: .base) == .holds && result.doubtedBases.isEmpty
     // The leader sends a member of several what the others have beyond it.
@@ -59,7 +66,8 @@ package struct Difference {
     names = [EtcdBucket.lease, .auth, .authUsers, .authRoles].map { bucket in
       (bucket, sources.flatMap { Self.names(in: bucket, of: $0, beside: result) })
     }
-    doubt(.keptRows(.disputed), about: sources.compactMap(\.database).flatMap(result.guessedKeys))
+    doubt(.keptRows(.disputed), about: sources.compactMap(\.database).flatMap(result.disputedKeys))
+    if !result.isExact { doubt(.keptRows(.guessed), about: Array(guessedKeys)) }
     guard let own = sources.first?.database else { return }
     let isUnlinked =
       proof.outcome(of: .link) != .holds
@@ -149,7 +157,7 @@ struct ServedState {
   }
 
   /// Returns the keys whose row in an inexact result differs from a readable row at that revision.
-  func guessedKeys(beside database: DatabaseFacts) -> [UInt64] {
+  func disputedKeys(beside database: DatabaseFacts) -> [UInt64] {
     guard !isExact else { return [] }
     return newest.all.filter { row in
       let stored = database.rows.at(row.revision).filter { $0.isReached && $0.isReadable }

@@ -32,6 +32,8 @@ package struct JoinedDatabase: Sendable {
   package var counts: JoinedRowCounts { rows.counts }
   /// Whether the rows of some key have a gap that no compaction explains.
   var lacksHistory: Bool { rows.lacksHistory }
+  /// The keys that get the outcome of an entry, although the sources allow another one.
+  let guessedKeys: Set<UInt64>
   /// The pairs of all buckets but `key`.
   private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
 
@@ -69,13 +71,9 @@ package struct JoinedDatabase: Sendable {
     term = root.term.map { damaged.report?.parts?.wal?.term(at: index) ?? $0 }
     compacted = min(root.compactRevision, damaged.damage.compactRevisionMax)
     let history = try related.history().guessed(through: index, in: damaged)
-    rows = try JoinedRows(
-      history,
-      of: related,
-      at: history.moment(afterEntry: index),
-      compacted: compacted,
-      keeping: damaged
-    )
+    let end = history.moment(afterEntry: index)
+    rows = try JoinedRows(history, of: related, at: end, compacted: compacted, keeping: damaged)
+    guessedKeys = history.keys(guessedAt: end, from: try related.history())
     revision = max(rows.lastRevision, compacted)
     let peers = try related.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }

@@ -149,9 +149,17 @@ extension RepairPlan {
   {
     let proof = try Proof(of: claim, in: try pool.all())
     (self.proof, lookup) = (proof, SourceLookup(pool.related))
-    losses = try LossList.losses(by: proof, of: claim, in: pool)
+    losses = try LossList.losses(by: proof, of: claim, guessedKeys: guessedKeys, in: pool)
     basis = ProofBasis(claim)
     return proof
+  }
+
+  private var guessedKeys: Set<UInt64> {
+    switch database {
+    case .joined(let joined): joined.guessedKeys
+    case .keys(let kept): kept.guessedKeys
+    case .file, .rebuilt: []
+    }
   }
 }
 

@@ -31,6 +31,8 @@ struct KeptState: Sendable {
   let rows: RowList
   /// The other buckets.
   let buckets: Buckets
+  /// The keys that get the outcome of an entry, although the sources allow another one.
+  var guessedKeys: Set<UInt64> = []
   /// Reads the keys with their values.
   let read: @Sendable () throws -> ExportedKeys
 }
@@ -133,12 +135,9 @@ struct StateProposals {
     guard try history.rows.count > 0 || hasEntries || !related.own.rows().rows.isEmpty else {
       return nil
     }
-    let rows = try JoinedRows(
-      history,
-      of: related,
-      at: history.moment(atRevision: history.lastRevision)
-    )
-    let state = try kept(rows, of: related, as: .mixed)
+    let end = history.moment(atRevision: history.lastRevision)
+    var state = try kept(try JoinedRows(history, of: related, at: end), of: related, as: .mixed)
+    state.guessedKeys = history.keys(guessedAt: end, from: try related.history())
     return try plan(keeping: state, .salvageKeys(count: state.rows.count))
   }
 

@@ -21,10 +21,15 @@ struct LossList {
   /// Returns the losses, the worst first.
   ///
   /// - Throws: `FileError` if a source cannot be read.
-  static func losses(by proof: Proof, of claim: Claim, in pool: SourcePool) throws -> [DataLoss] {
+  static func losses(
+    by proof: Proof,
+    of claim: Claim,
+    guessedKeys: Set<UInt64>,
+    in pool: SourcePool
+  ) throws -> [DataLoss] {
     guard proof.grade != .whole else { return [] }
     let list = LossList(proof: proof, claim: claim, pool: pool)
-    let difference = Difference(of: claim, by: proof, in: try pool.all())
+    let difference = Difference(of: claim, by: proof, in: try pool.all(), guessedKeys: guessedKeys)
     let isReplaced = try list.rangeDeletions(over: difference.changes)
     let found = difference.losses(by: proof, isReplaced: isReplaced).map(list.worded)
     let losses = try list.named(try list.withRangeDeletions(Self.joined(found)), isReplaced)

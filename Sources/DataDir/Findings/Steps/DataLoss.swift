@@ -11,7 +11,7 @@ package struct DataLoss: Equatable, Sendable {
     case changed
     /// A mark lies beyond the result, or a part of a file is missing.
     case mayBeLost = "may-be-lost"
-    /// It is kept, although damage has touched it.
+    /// The result may have it wrong, although no file shows a later write.
     case doubtful
   }
 
@@ -79,6 +79,8 @@ package struct DataLoss: Equatable, Sendable {
     case uncommitted
     /// etcd may have refused an unapplied request for its missing lease, and accepts it with that lease.
     case refused
+    /// It was written or deleted by an entry that may have failed, and no row shows the outcome.
+    case guessed
   }
 
   /// TTL of the replacement lease for a restored key whose lease has expired or is lost.
@@ -233,6 +235,7 @@ extension DataLoss.Doubt {
     case .uncommitted: "of entries that may never have been committed"
     case .refused:
       "that a put or a revocation changes, which etcd may have refused for its missing lease"
+    case .guessed: "whose last write in the WAL may have failed"
     case .disputed: "that another source has otherwise"
     }
   }

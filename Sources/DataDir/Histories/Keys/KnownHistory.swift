@@ -262,6 +262,28 @@ extension KnownHistory {
     return (hope.isContradictory ? self : hope).settled(through: index, in: database)
   }
 
+  /// Returns the keys that this guess writes or deletes by an entry, although that may have failed.
+  ///
+  /// - Parameters:
+  ///   - end: A moment of the guess.
+  ///   - proven: The history that it is made from.
+  /// - Returns: The keys of which `proven` allows another version after the same entries.
+  /// - Complexity: O(*n* log *n*) in the keys
+  package func keys(guessedAt end: Moment, from proven: KnownHistory) -> Set<UInt64> {
+    let (sure, possible) = (end.sureStepCount, end.possibleStepCount)
+    let revisions = proven.match.lower[sure]...proven.match.upper[possible]
+    let moment = Moment(sureStepCount: sure, possibleStepCount: possible, revisions: revisions)
+    let guessed = keys.filter { key in
+      guard let guess = state(of: key, at: end).lastCertain else { return false }
+      return switch guess.origin {
+      case .write, .wideDeletion:
+        proven.state(of: key, at: moment).versions.contains { $0.content != guess.content }
+      case .nothing, .row, .hiddenDeletion: false
+      }
+    }
+    return Set(guessed)
+  }
+
   /// Chooses the likely outcome of each entry that is still open.
   private func settled(through index: UInt64?, in database: SourceReader?) -> KnownHistory {
     var guess = self
