@@ -64,9 +64,10 @@ struct EndClause {
     let written = pool.run.writes.last?.index ?? pool.run.entries.first(where: \.isUnique)?.index
     let term = written.flatMap(pool.run.entry)?.term ?? .max
     let reused = source.isOwn ? pool.run.entries.first { $0.term > term }?.index : nil
-    // A snapshot file beside the WAL of a restore may be left from the cluster before.
+    // A snapshot file beside the uncut WAL of a restore may be left from the cluster before.
     let mayBeLeft =
-      source.log?.restoreIndex != nil && source.v2Snapshots.contains(mark)
+      source.log?.restoreIndex != nil && source.log?.isTruncated == false
+      && source.v2Snapshots.contains(mark)
       && max(source.log?.lastIndex ?? 0, source.database?.index ?? 0) <= reached
     let entries = min(reused ?? .max, reached + 1)...mark
     return [Objection(mayBeLeft ? .mayBeLost : .lost, .entries(entries), of: source.path)]
