@@ -187,13 +187,12 @@ package struct EarlierRestore {
     for bucket in [EtcdBucket.lease, .authUsers, .authRoles] {
       guard named.isSuperset(of: try member.pairs(of: bucket).pairs.keys) else { return false }
     }
-    let contents = Set(log.writes.lazy.map(\.content))
+    let fromEmpty = PendingWrites(log.writes, after: 1, rows: [])
     let writes = Dictionary(grouping: log.writes, by: \.content.key)
     return try member.rows().rows.allSatisfy { row in
       guard row.isReached, !row.isTombstone else { return true }
-      let own = writes[row.content.key] ?? []
-      return row.numbers.version <= own.count
-        && (contents.contains(row.content) || own.contains { $0.kind == .update })
+      return row.numbers.version <= writes[row.content.key]?.count ?? 0
+        && fromEmpty.canMake(row, isExact: true)
     }
   }
 
