@@ -63,11 +63,21 @@ struct LinkClause {
     if pool.own.log?.restoreIndex != nil, pool.run.pieces.contains(where: \.log.isFounding) {
       return false
     }
-    if isOfRun(pool.own.log) { return true }
+    if isOfRun(pool.own.log) { return !mayBeForcedInHole }
     guard pool.isOfHistory(pool.own), let own = pool.own.database else { return false }
     if pool.history.rows.last?.sum.main ?? 0 <= own.lastRevision { return true }
     guard !pool.own.isRestored, let index = own.index else { return false }
     return pool.own.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
+  }
+
+  /// Whether the result ends in a hole of the member's WAL, which goes on in a later term.
+  ///
+  /// `--force-new-cluster` may have begun that term, and given up the entries of the other WALs.
+  private var mayBeForcedInHole: Bool {
+    guard let log = pool.own.log, let last = pool.run.entries.last,
+      log.entry(at: last.index) == nil, !log.entries[0...last.index].isEmpty
+    else { return false }
+    return log.entries.after(last.index).first?.term ?? 0 > last.term
   }
 
   private func continuesBase(_ base: SourceFacts, _ database: DatabaseFacts) -> Bool {
