@@ -54,7 +54,7 @@ struct LateChangeTests {
     try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line)")
   }
 
-  /// What the files of a removed member show of its removal.
+  /// How the entry that removes a member appears in that member's own WAL.
   enum Removal: CaseIterable { case asWritten, uncommitted, behindDamage }
 
   @Test(arguments: Removal.allCases)
@@ -69,7 +69,7 @@ struct LateChangeTests {
     try writeOn(cluster, until: 0, 3)
     cluster.kill()
     if removal != .asWritten {
-      // The leader may stop talking to a member before that has learned of the commit.
+      // Simulate a member that was disconnected before it learned that its removal is committed.
       try cluster.run(
         """
         end=$(assay wal dump m2 | awk '/conf change remove/ { print $2 + $3 }') &&

@@ -42,7 +42,8 @@ enum RowEvidence {
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
   /// and leaves their key or their value.
   ///
-  /// Twins can have the same rows by chance, so without a shared entry it takes more of them.
+  /// Unrelated clusters can have equal rows by chance. So if the WALs share no entry, more equal
+  /// rows must follow a difference before it counts as a flipped bit.
   static func compareRows(_ one: SourceReader, _ other: SourceReader, shareEntry: Bool) throws
     -> Outcome
   {

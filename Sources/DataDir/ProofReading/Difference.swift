@@ -42,7 +42,7 @@ package struct Difference {
 
   /// Compares the result of a claim with the sources of its proof.
   ///
-  /// Unless the result is exact, the keys for which a salvage has guessed an outcome are doubted.
+  /// Unless the result is exact, `guessedKeys` are listed as doubtful.
   ///
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources
   package init(

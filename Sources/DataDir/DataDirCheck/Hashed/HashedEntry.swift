@@ -31,7 +31,7 @@ package struct HashedEntry: BitwiseCopyable, Sendable {
     )
   }
 
-  /// Whether it changes the members of a cluster that is founded already.
+  /// Whether it is a configuration change, other than those that bootstrap the cluster.
   package var changesMembers: Bool { !isUnique && hash != 0 }
 
   /// Whether another entry has the same index, term and data.

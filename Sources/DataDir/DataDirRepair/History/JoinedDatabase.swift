@@ -32,7 +32,7 @@ package struct JoinedDatabase: Sendable {
   package var counts: JoinedRowCounts { rows.counts }
   /// Whether the rows of some key have a gap that no compaction explains.
   var lacksHistory: Bool { rows.lacksHistory }
-  /// The keys that get the outcome of an entry, although the sources allow another one.
+  /// The keys whose last put or delete is assumed to have succeeded, without proof.
   let guessedKeys: Set<UInt64>
   /// The pairs of all buckets but `key`.
   private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]

@@ -115,7 +115,7 @@ extension BackendFacts {
 }
 
 extension DatabaseChoice {
-  /// Returns what a WAL shows to be wrong in this database, or that it cannot explain its rows.
+  /// Returns the findings against this database when it is checked with the member's WAL.
   ///
   /// A backup has no WAL, so it looks sound although it has inherited a lost write from the member.
   ///

@@ -31,7 +31,7 @@ struct KeptState: Sendable {
   let rows: RowList
   /// The other buckets.
   let buckets: Buckets
-  /// The keys that get the outcome of an entry, although the sources allow another one.
+  /// The keys whose last put or delete is assumed to have succeeded, without proof.
   var guessedKeys: Set<UInt64> = []
   /// Reads the keys with their values.
   let read: @Sendable () throws -> ExportedKeys

@@ -11,7 +11,7 @@ package struct DataLoss: Equatable, Sendable {
     case changed
     /// A mark lies beyond the result, or a part of a file is missing.
     case mayBeLost = "may-be-lost"
-    /// The result may have it wrong, although no file shows a later write.
+    /// The value in the result may be wrong; ``Doubt`` gives the reason.
     case doubtful
   }
 
@@ -79,7 +79,7 @@ package struct DataLoss: Equatable, Sendable {
     case uncommitted
     /// etcd may have refused an unapplied request for its missing lease, and accepts it with that lease.
     case refused
-    /// It was written or deleted by an entry that may have failed, and no row shows the outcome.
+    /// The last put or delete of the key may have failed; the salvage assumes that it succeeded.
     case guessed
   }
 

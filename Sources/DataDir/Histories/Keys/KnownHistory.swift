@@ -262,16 +262,18 @@ extension KnownHistory {
     return (hope.isContradictory ? self : hope).settled(through: index, in: database)
   }
 
-  /// Returns the keys that this guess writes or deletes by an entry, although that may have failed.
+  /// Returns the keys whose last put or delete this guess applies, although it may have failed.
   ///
   /// - Parameters:
   ///   - end: A moment of the guess.
   ///   - proven: The history that it is made from.
-  /// - Returns: The keys of which `proven` allows another version after the same entries.
+  /// - Returns: The keys that may have another value in `proven` after the same entries.
   /// - Complexity: O(*n* log *n*) in the keys
   package func keys(guessedAt end: Moment, from proven: KnownHistory) -> Set<UInt64> {
     let (sure, possible) = (end.sureStepCount, end.possibleStepCount)
-    let revisions = proven.match.lower[sure]...proven.match.upper[possible]
+    // If the sources contradict each other, the bounds of two steps may be in the wrong order.
+    let first = proven.match.lower[sure]
+    let revisions = first...max(first, proven.match.upper[possible])
     let moment = Moment(sureStepCount: sure, possibleStepCount: possible, revisions: revisions)
     let guessed = keys.filter { key in
       guard let guess = state(of: key, at: end).lastCertain else { return false }

@@ -64,7 +64,7 @@ struct EndClause {
     let written = pool.run.writes.last?.index ?? pool.run.entries.first(where: \.isUnique)?.index
     let term = written.flatMap(pool.run.entry)?.term ?? .max
     let reused = source.isOwn ? pool.run.entries.first { $0.term > term }?.index : nil
-    // A snapshot file beside the uncut WAL of a restore may be left from the cluster before.
+    // If a restored member's WAL is not truncated, the `.snap` file may be from the old cluster.
     let mayBeLeft =
       source.log?.restoreIndex != nil && source.log?.isTruncated == false
       && source.v2Snapshots.contains(mark)

@@ -70,9 +70,9 @@ struct LinkClause {
     return pool.own.log?.writes[0...index].contains { $0.content == own.newestPut?.content } == true
   }
 
-  /// Whether the result ends in a hole of the member's WAL, which goes on in a later term.
+  /// Whether the member's WAL lacks the result's last entry, and has a higher term after the gap.
   ///
-  /// `--force-new-cluster` may have begun that term, and given up the entries of the other WALs.
+  /// The gap may hide a start with `--force-new-cluster`, which discards the other members' entries.
   private var mayBeForcedInHole: Bool {
     guard let log = pool.own.log, let last = pool.run.entries.last,
       log.entry(at: last.index) == nil, !log.entries[0...last.index].isEmpty

@@ -32,7 +32,7 @@ package struct SourceFacts: Sendable {
   ///
   /// What `--force-new-cluster` has appended counts only once the member has been elected.
   package var configurations: [[MemberRecord]] = []
-  /// The last entry whose change of the members is among these.
+  /// The raft index up to which ``configurations`` includes every configuration change.
   package var configuredIndex: UInt64 = 0
   /// Whether a client of the v2 API has written to it.
   package var usesV2 = false

@@ -10,7 +10,9 @@ struct IntactLogs {
   let sources: [SourceFacts]
   /// The members after the last committed entry, and after each later change.
   let configurations: [[MemberRecord]]
-  /// Whether an entry behind damage changes the members again, so that no quorum is known.
+  /// Whether a WAL has a configuration change that ``configurations`` lacks, as after corruption.
+  ///
+  /// The voters are then unknown, so no quorum can be proven.
   private let hasUnreadChange: Bool
   private let pool: Pool
   /// The directory of each member that goes furthest; the repaired one stands for its member.
@@ -66,7 +68,9 @@ struct IntactLogs {
     }
   }
 
-  /// Any WAL that goes beyond the last known commit may have a change that was committed too.
+  /// Returns the last committed configuration, and the pending ones of all WALs.
+  ///
+  /// A pending change may be committed although no file records that commit.
   private static func configurations(in directories: [SourceFacts]) -> [[MemberRecord]] {
     let known = directories.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
     guard let newest = known.first else { return [] }
