@@ -39,7 +39,9 @@ struct IntactLogs {
     let history = pool.sources.filter {
       $0.path == own.path || $0.log != nil && pool.isOfHistory($0)
     }
-    let directories = history.filter { $0.path == own.path || $0.isDirectory }
+    let directories = history.filter {
+      ($0.path == own.path || $0.isDirectory) && !$0.configurations.isEmpty
+    }
     configurations = Self.configurations(in: directories)
     let configured = directories.map(\.configuredIndex).max() ?? 0
     hasUnreadChange = history.contains {
@@ -72,9 +74,9 @@ struct IntactLogs {
   ///
   /// A pending change may be committed although no file records that commit.
   private static func configurations(in directories: [SourceFacts]) -> [[MemberRecord]] {
-    let known = directories.filter { !$0.configurations.isEmpty }.ordered { $0.commit > $1.commit }
+    let known = directories.ordered { $0.configuredCommit > $1.configuredCommit }
     guard let newest = known.first else { return [] }
-    let longer = known.dropFirst().filter { $0.log?.lastIndex ?? 0 > newest.commit }
+    let longer = known.dropFirst().filter { $0.configuredIndex > newest.configuredCommit }
     return newest.configurations + longer.flatMap { $0.configurations.dropFirst() }
   }
 
