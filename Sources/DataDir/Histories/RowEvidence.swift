@@ -40,13 +40,9 @@ enum RowEvidence {
   /// Compares the rows that two databases have at the same revisions.
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
-  /// and leaves their key or their value.
-  ///
-  /// Unrelated clusters can have equal rows by chance. So if the WALs share no entry, more equal
-  /// rows must follow a difference before it counts as a flipped bit.
-  static func compareRows(_ one: SourceReader, _ other: SourceReader, shareEntry: Bool) throws
-    -> Outcome
-  {
+  /// and leaves their key or their value. A fork does not agree again, so a single difference that
+  /// equal rows follow is damage, too.
+  static func compareRows(_ one: SourceReader, _ other: SourceReader) throws -> Outcome {
     var rest = try other.rows().rows[...]
     var pairs: [(left: HashedRow, right: HashedRow, sameCount: Int, shared: Int64?)] = []
     var (sameCount, shared) = (0, Int64?.none)
@@ -69,9 +65,8 @@ enum RowEvidence {
       let (left, right, before, _) = pairs[position]
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
-      // After a real fork, later rows differ too. If they agree, this may be a flipped bit.
       let hasSameSize = left.sum.byteCount == right.sum.byteCount
-      let mayBeFlip = hasSameSize && pairs.count <= 2 && sameCount - before >= (shareEntry ? 1 : 8)
+      let mayBeFlip = hasSameSize && pairs.count == 1 && sameCount > before
       let isLikeDamage = isNear && hasSameSize || mayBeFlip
       let areProven =
         (one.isSealed && !mayBeFlip || proofs[0].contains(left.content))
@@ -92,7 +87,6 @@ enum RowEvidence {
       shared: shared.map(SourceRelation.Evidence.sameRow),
       conflict: conflict,
       revision: shared,
-
       similarRevision: fork == nil ? pairs.last?.left.sum.main : nil
     )
   }

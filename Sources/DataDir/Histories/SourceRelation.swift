@@ -72,8 +72,7 @@ package struct SourceRelation: Equatable, Sendable {
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
     let isRenumbered = one.damage.lacksRestoredData || other.damage.lacksRestoredData
     if !isRefuted || logs.isSilent && !isRenumbered {
-      let shareEntry = if case .sameEntry = logs.shared { true } else { false }
-      rows = try RowEvidence.compareRows(one, other, shareEntry: shareEntry)
+      rows = try RowEvidence.compareRows(one, other)
     }
     (sharedRevision, differingRevision) = (rows.revision, rows.similarRevision)
     hasCommonPast = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil
