@@ -41,6 +41,19 @@ struct ServingMemberTests {
     #expect(try folder.start("m").control("get", "large").contains("\0"))
   }
 
+  @Test func `each copy of a value with a page of zeros names its key`() throws {
+    try serveAndZeroValue()
+    for line in ["backup m copy.db", "export m", "restore copy.db --data-dir new"] {
+      let run = try folder.run("assay \(line) >/dev/null")
+      #expect(run.status == 0, "\(line): \(run)")
+      #expect(
+        run.errors.contains(/warning: a value has a whole page of zeros.* key large/),
+        "\(run)"
+      )
+    }
+    #expect(try folder.start("new").control("get", "large").contains("\0"))
+  }
+
   @Test func `a repair that keeps a value with a page of zeros is not whole`() throws {
     try serveAndZeroValue()
     try folder.cutLog(of: "m", before: "later")

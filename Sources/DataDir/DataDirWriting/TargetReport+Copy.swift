@@ -15,6 +15,13 @@ extension TargetReport {
     groups.map(\.first).filter { $0.severity == .error }.map(\.problem)
   }
 
+  /// A line for each warning that rows may be wrong; a copy has them as etcd serves them.
+  package var rowWarnings: [String] {
+    findings.filter(\.doubtsRows).map {
+      "warning: \($0.problem.title): \(shown(path)) \($0.place.text)"
+    }
+  }
+
   /// Throws if the output at a path has an error that is none of some known problems.
   func requireNoError(in path: String, besides known: [Problem]) throws {
     for error in findings where error.severity == .error && !error.isOne(of: known) {

@@ -37,7 +37,7 @@ package struct CopyProof {
     for position in facts.indices where position == 0 || position >= sources.count {
       facts[position].isOwn = true
     }
-    // Ignore warnings about rows: they also occur on healthy members, whose backups must succeed.
+    // A healthy member can have a warning about rows, so the verbs print it and go on.
     for position in facts.indices {
       facts[position].database?.warning = nil
       facts[position].database?.zeroedRows = []

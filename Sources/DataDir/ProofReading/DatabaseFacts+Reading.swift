@@ -1,6 +1,6 @@
 package import DataDirCheck
 internal import DataDirReading
-internal import Findings
+package import Findings
 internal import Histories
 package import RepairProof
 internal import SchemaFormat
@@ -159,7 +159,7 @@ extension DatabaseFacts {
 
 extension Finding {
   /// Whether this finding is a warning that rows may be wrong or missing.
-  fileprivate var doubtsRows: Bool {
+  package var doubtsRows: Bool {
     severity == .warning && (problem.layer == .mvcc || problem == .outcomesUnknown)
   }
 }

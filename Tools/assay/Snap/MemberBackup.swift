@@ -120,6 +120,7 @@ struct MemberBackup {
     let (source, backup) = try prepared.get()
     defer { source.close() }
     let lacksWrites = output.describeLosses(backup.log, source)
+    for warning in source.report.rowWarnings { output.remark(warning) }
     try output.describeV2Keys(in: source.layout)
     guard !lacksWrites || output.accepts(loss: acceptsLoss) else { return .errorsFound }
     guard let target else {

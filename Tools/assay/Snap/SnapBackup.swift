@@ -108,7 +108,7 @@ extension Output {
 
   /// Says what some keys lack or may lack, and which of their writes may not be committed.
   func describeDoubts(of keys: ExportedKeys, by say: (String) -> Void) {
-    keys.damage.forEach(say)
+    (keys.damage + keys.warnings).forEach(say)
     describe(uncertain: keys.uncertainEntries, by: say)
   }
 

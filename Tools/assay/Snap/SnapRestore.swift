@@ -348,7 +348,7 @@ private func restore(
   }
 }
 
-/// Returns which options the database asks for, where they are missing.
+/// Returns the warnings about the rows, and the missing options that the database asks for.
 private func advice(
   on source: CheckedDatabase,
   for founders: InitialCluster,
@@ -356,7 +356,7 @@ private func advice(
 )
   throws -> [String]
 {
-  var lines: [String] = []
+  var lines = source.report.rowWarnings
   if ![wholeCluster, memberName, initialCluster, inPlace].contains(where: arguments.has),
     let known = KnownVoters(source.report.facts.members),
     known.list != "default=http://localhost:2380"

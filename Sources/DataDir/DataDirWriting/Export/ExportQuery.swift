@@ -1,3 +1,4 @@
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 package import EtcdMessages
@@ -34,6 +35,7 @@ package struct ExportQuery {
     {
       keys.damage = ["writes may be missing: \(doubt)"]
     }
+    keys.warnings = history.sources.flatMap { $0.report?.rowWarnings ?? [] }
     return keys
   }
 

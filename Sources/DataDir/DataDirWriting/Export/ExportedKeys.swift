@@ -25,6 +25,8 @@ package struct ExportedKeys {
   package private(set) var keys: [Key]
   /// Rows that could not be read and writes that may be missing, one line each.
   package internal(set) var damage: [String] = []
+  /// Warnings about the rows of the sources, which a healthy member can have too.
+  package internal(set) var warnings: [String] = []
   /// Whether some rows of the database could not be read.
   package private(set) var lacksRows = false
   /// Raft index of the last entry up to that moment; nil if it is not known.
