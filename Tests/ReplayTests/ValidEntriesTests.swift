@@ -155,6 +155,30 @@ struct ValidEntriesTests {
     #expect(entries.runs.map(\.indexes) == [1...6, 9...10])
   }
 
+  @Test func `entries that follow a misplaced later one are read, and replace none of its term`() {
+    var entries = ValidEntries()
+    for (ordinal, indexes) in [(0, 1...14), (14, 34...36), (17, 18...31), (31, 39...54)]
+      as [(Int, ClosedRange<UInt64>)]
+    {
+      entries.take(indexes, term: 2, ordinal: ordinal)
+      entries.takeDamage()
+    }
+    #expect(entries.indexes == 1...14)
+    #expect(entries.runs.map(\.indexes) == [1...14, 18...31, 34...36, 39...54])
+    #expect(entries.runs.flatMap(\.pieces).map(\.ordinals) == [0..<14, 17..<31, 14..<17, 31..<47])
+  }
+
+  @Test func `a new leader's entries replace those on both sides of a hole`() {
+    var entries = ValidEntries()
+    entries.take(1...14, term: 2, ordinal: 0)
+    entries.take(commit: 10)
+    entries.takeDamage()
+    entries.take(20...25, term: 2, ordinal: 14)
+    entries.take(12...30, term: 3, ordinal: 20)
+    #expect(entries.runs.map(\.indexes) == [1...11, 12...30])
+    #expect(entries.runs.flatMap(\.termRuns).map(\.term) == [2, 3])
+  }
+
   @Test(arguments: (0..<2_000).sampled(oneIn: 10))
   func `the checker and the replay count the entries that a server reads`(seed: UInt64) throws {
     let log = RandomLog(seed: seed)

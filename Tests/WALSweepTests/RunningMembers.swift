@@ -41,18 +41,26 @@ final class RunningMembers {
 
   /// Puts some keys; with `atOnce`, their entries are neighbors in each WAL.
   func put(_ numbers: ClosedRange<Int>, byteCount: Int = 100, atOnce: Bool = false) {
-    group.losesAppends = atOnce
-    let calls = numbers.map { number in
+    let calls = propose(numbers, byteCount: byteCount, isHeldBack: atOnce)
+    group.pass(200)
+    for (key, call) in calls {
+      if case .success? = group.answer(to: call) { ledger.append(key) }
+    }
+  }
+
+  /// Sends some puts to the leader; if they are held back, only its own WAL has them for now.
+  @discardableResult
+  func propose(_ numbers: ClosedRange<Int>, byteCount: Int, isHeldBack: Bool = true) -> [(
+    String, CallID
+  )] {
+    group.losesAppends = isHeldBack
+    defer { group.losesAppends = false }
+    return numbers.map { number in
       let put = PutRequest.with {
         $0.key = Array(Self.key(number).utf8)
         $0.value = [UInt8](repeating: UInt8(ascii: "v"), count: byteCount)
       }
       return (Self.key(number), group.send(group.leader ?? 0, .request(.put(put))))
-    }
-    group.losesAppends = false
-    group.pass(200)
-    for (key, call) in calls {
-      if case .success? = group.answer(to: call) { ledger.append(key) }
     }
   }
 

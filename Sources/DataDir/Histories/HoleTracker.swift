@@ -8,6 +8,8 @@ struct HoleTracker {
 
   private var last = LastHoles()
   private var damage: Damage?
+  /// Whether any hole follows the last new entry, also one that is too short for an entry.
+  private var isInHole = false
   /// The last record whose checksum was tested, and a later one whose checksum was not.
   private var (tested, untested) = (ChainStart?.none, ChainStart?.none)
 
@@ -46,10 +48,10 @@ struct HoleTracker {
 
   /// Records a valid entry, so the holes before it are no longer at the end of the WAL.
   ///
-  /// A duplicate of an earlier entry comes from a misdirected write, and counts as a hole.
+  /// One that does not take the log further may come from a misdirected write, and counts as a hole.
   mutating func takeEntry(_ record: DecodedRecord, isRepeated: Bool, after index: UInt64) {
-    guard !last.afterEntry.isEmpty else { return }
-    guard isRepeated else { return last.afterEntry = [] }
+    guard isInHole else { return }
+    guard isRepeated else { return (last.afterEntry, isInHole) = ([], false) }
     add(LogHole(byteCount: record.frameByteCount, entryCount: nil), after: index)
   }
 
@@ -63,6 +65,7 @@ struct HoleTracker {
   }
 
   private mutating func add(_ hole: LogHole, after index: UInt64) {
+    isInHole = true
     last.afterState.append((hole, index &+ UInt64(last.afterEntry.count)))
     if hole.entryCount != 0 { last.afterEntry.append(hole) }
   }

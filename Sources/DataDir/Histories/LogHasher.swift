@@ -15,6 +15,10 @@ struct LogHasher: Sendable {
   private var valid = ValidEntries()
   private var holes = HoleTracker()
   private var commit: UInt64 = 0
+  /// The commit index as far as it follows the entries; a misdirected hard state may precede them.
+  private var followingCommit: UInt64 = 0
+  /// The last entry of the latest term so far.
+  private var newest: (term: UInt64, index: UInt64) = (0, 0)
   /// Every entry so far, also those that were replaced; their writes, and the first of each.
   private var (all, allWrites, firstWrites) = ([HashedEntry](), [HashedWrite](), [Int]())
   /// Whether the last record was the empty snapshot with which every WAL begins.
@@ -66,8 +70,10 @@ struct LogHasher: Sendable {
     }
     if isAfterDamage, entry.index <= commit { valid.takeDamage() }
     isAfterDamage = false
-    let isOld = entry.index <= written && entry.term <= all.last?.term ?? 0
-    holes.takeEntry(record, isRepeated: isOld, after: written)
+    followingCommit = min(followingCommit, max(entry.index, 1) - 1)
+    let isNew = (entry.term, entry.index) > newest
+    if isNew { newest = (entry.term, entry.index) }
+    holes.takeEntry(record, isRepeated: !isNew, after: written)
     let (one, isChange) = (entry.index...entry.index, entry.type != .normal)
     valid.take(one, term: entry.term, ordinal: all.count, isConfChange: isChange)
     firstWrites.append(allWrites.count)
@@ -80,7 +86,8 @@ struct LogHasher: Sendable {
     if record.crcState == .verified, state.term >= log.lastTerm { holes.takeHardState() }
     if record.crcState == .verified { log.origin.take(state) }
     (commit, log.lastTerm) = (max(commit, state.commit), max(log.lastTerm, state.term))
-    valid.take(commit: commit)
+    followingCommit = max(followingCommit, state.commit)
+    valid.take(commit: state.commit)
     if isCopied { (log.lastCopiedIndex, isCopied) = (all.last?.index, false) }
   }
 
@@ -100,6 +107,6 @@ struct LogHasher: Sendable {
 
   private mutating func passHole() {
     valid.takeDamage()
-    if let last = all.last { log.noteDamage(after: last, commit: commit) }
+    if let last = all.last { log.noteDamage(after: last, commit: followingCommit) }
   }
 }

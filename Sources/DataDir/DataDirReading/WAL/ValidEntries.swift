@@ -48,19 +48,6 @@ package struct ValidEntries: Equatable, Sendable {
     }
   }
 
-  /// Entries without a gap.
-  fileprivate struct Part: Equatable, Sendable {
-    /// Index before the first entry.
-    var baseIndex: UInt64
-    var lastIndex: UInt64
-    var termRuns: [TermRun] = []
-    var pieces: [Piece] = []
-    /// The highest commit index that a hard state has recorded within this part.
-    var commit: UInt64 = 0
-    /// Whether a later leader's snapshot has replaced it; entries after `commit` then do not count.
-    var isAbandoned = false
-  }
-
   /// A snapshot that the leader has sent.
   private struct Received: Equatable, Sendable {
     var index: UInt64
@@ -71,7 +58,9 @@ package struct ValidEntries: Equatable, Sendable {
   }
 
   /// All parts in file order; new entries go to the last one.
-  private var parts: [Part] = []
+  private var parts: [LogPart] = []
+  /// Once there is damage: the records between each two damages, each taken as a log of its own.
+  private var stretches: [ValidEntries] = []
   /// Position of the part that counts; the later ones come after gaps that no snapshot covers.
   package private(set) var partPosition = 0
   /// Index of the newest committed snapshot, from which a server starts; 0 without one.
@@ -92,7 +81,7 @@ package struct ValidEntries: Equatable, Sendable {
   /// Creates the entries of an empty log.
   package init() {}
 
-  private var valid: Part? {
+  private var valid: LogPart? {
     guard parts.indices.contains(partPosition) else { return nil }
     let part = parts[partPosition]
     return part.lastIndex >= snapshotIndex && part.lastIndex > part.baseIndex ? part : nil
@@ -118,19 +107,26 @@ package struct ValidEntries: Equatable, Sendable {
     return last.baseIndex + 1...last.lastIndex
   }
 
-  /// Every sequence of entries without a gap, also those that do not count, in file order.
+  /// Every sequence of entries without a gap, also those that do not count, in order.
   package var runs: [ValidEntries] {
-    parts.indices.compactMap { place in
-      var part = parts[place]
-      // Later entries with the same indexes have replaced these.
-      let next = parts[(place + 1)...].map(\.baseIndex).min() ?? .max
-      let end = part.isAbandoned ? min(next, part.commit) : next
-      guard end > part.baseIndex, part.lastIndex > part.baseIndex else { return nil }
-      if end < part.lastIndex { part.removeEntries(from: end + 1) }
+    let found = stretches.isEmpty ? keptParts : stretches.flatMap(\.keptParts).inOrder()
+    return found.map { part in
       var run = ValidEntries()
       (run.parts, run.writtenIndex) = ([part], part.lastIndex)
       return run
     }
+  }
+
+  /// The parts, without the entries that later ones or a snapshot have replaced.
+  private var keptParts: [LogPart] {
+    var (kept, next) = ([LogPart](), UInt64.max)
+    for var part in parts.reversed() {
+      let end = part.isAbandoned ? min(next, part.commit) : next
+      next = min(next, part.baseIndex)
+      if end < part.lastIndex { part.removeEntries(from: end + 1) }
+      if !part.isEmpty { kept.append(part) }
+    }
+    return kept.reversed()
   }
 
   /// Reinserts the first `count` dropped entries before the entries that overwrote them.
@@ -164,6 +160,12 @@ package struct ValidEntries: Equatable, Sendable {
     ordinal: Int,
     isConfChange: Bool = false
   ) -> Effect {
+    if let last = stretches.indices.last {
+      // A new leader may replace entries from before the damage.
+      let isBefore = indexes.lowerBound <= stretches[last].parts.last?.baseIndex ?? 0
+      if isBefore { stretches.append(ValidEntries()) }
+      stretches[stretches.count - 1].take(indexes, term: term, ordinal: ordinal)
+    }
     let ignored = max(snapshotIndex, parts.last?.baseIndex ?? 0)
     // Nothing can follow the greatest number, so no log gets that far.
     let end = min(indexes.upperBound, .max - 1)
@@ -184,7 +186,7 @@ package struct ValidEntries: Equatable, Sendable {
     isAfterDamage = false
     writtenIndex = end
     guard let last = parts.last?.lastIndex, first <= last + 1, isProven else {
-      parts.append(Part(baseIndex: first - 1, lastIndex: first - 1))
+      parts.append(LogPart(after: first - 1))
       append(piece, term)
       choosePart()
       return .begin
@@ -206,6 +208,7 @@ package struct ValidEntries: Equatable, Sendable {
 
   /// Takes a snapshot record; the term does not matter if the snapshot is known to be committed.
   package mutating func take(snapshot index: UInt64, term: UInt64 = 0) {
+    if let last = stretches.indices.last { stretches[last].take(snapshot: index, term: term) }
     if index > writtenIndex ?? 0 { writtenIndex = index }
     // If the terms are equal, the same leader wrote the last entry, so the log was right.
     let lastTerm = parts.last.flatMap { $0.term(at: min(index, $0.lastIndex)) }
@@ -230,6 +233,7 @@ package struct ValidEntries: Equatable, Sendable {
   /// - Returns: ``Effect/begin`` if a snapshot has taken the place of the log, else ``Effect/none``.
   @discardableResult
   package mutating func take(commit index: UInt64) -> Effect {
+    if let last = stretches.indices.last { stretches[last].take(commit: index) }
     commit = max(commit, index)
     guard let snapshot = received, snapshot.index <= commit else {
       if let last = parts.last, index <= last.lastIndex, !last.isAbandoned {
@@ -255,70 +259,17 @@ package struct ValidEntries: Equatable, Sendable {
   package var endsInHole: Bool { isAfterDamage }
 
   /// Notes that records could not be read, so that entries may be missing here.
-  package mutating func takeDamage() { isAfterDamage = true }
+  package mutating func takeDamage() {
+    if stretches.isEmpty { stretches = [self] }
+    if stretches.last != ValidEntries() { stretches.append(ValidEntries()) }
+    isAfterDamage = true
+  }
 
   /// Passes the gaps that the newest snapshot covers.
   private mutating func choosePart() {
     while partPosition + 1 < parts.count, parts[partPosition + 1].baseIndex <= snapshotIndex {
       partPosition += 1
     }
-  }
-}
-
-extension ValidEntries.Part {
-  /// Returns the term of an entry; nil if it is not in this part.
-  fileprivate func term(at index: UInt64) -> UInt64? {
-    guard index > baseIndex, index <= lastIndex else { return nil }
-    return termRuns.last { $0.firstIndex <= index }?.term
-  }
-
-  /// Returns the places of the entries from an index on.
-  fileprivate func pieces(from index: UInt64) -> [ValidEntries.Piece] {
-    pieces.reversed().prefix { $0.indexes.upperBound >= index }.reversed().map { piece in
-      let first = max(piece.firstIndex, index)
-      return .init(
-        firstIndex: first,
-        ordinals: piece.ordinals.dropFirst(Int(first - piece.firstIndex))
-      )
-    }
-  }
-
-  /// Returns the part that begins after an index, with the entries that were written last.
-  fileprivate func entries(after index: UInt64, fromOrdinal ordinal: Int) -> Self {
-    var later = Self(baseIndex: index, lastIndex: index)
-    for piece in pieces where piece.ordinals.upperBound > ordinal {
-      let start = max(piece.ordinals.lowerBound, ordinal)
-      let first = piece.firstIndex + UInt64(start - piece.ordinals.lowerBound)
-      guard first > index else { continue }
-      later.pieces.append(.init(firstIndex: first, ordinals: start..<piece.ordinals.upperBound))
-      later.lastIndex = first + UInt64(piece.ordinals.upperBound - start) - 1
-    }
-    guard later.lastIndex > index else { return later }
-    let runs = termRuns.filter { $0.firstIndex > index + 1 }
-    later.termRuns = [TermRun(firstIndex: index + 1, term: term(at: index + 1) ?? 0)] + runs
-    return later
-  }
-
-  fileprivate mutating func append(_ piece: ValidEntries.Piece, _ term: UInt64) {
-    if termRuns.last?.term != term {
-      termRuns.append(TermRun(firstIndex: piece.firstIndex, term: term))
-    }
-    if let last = pieces.last, last.ordinals.upperBound == piece.ordinals.lowerBound {
-      pieces[pieces.count - 1].ordinals = last.ordinals.lowerBound..<piece.ordinals.upperBound
-    } else {
-      pieces.append(piece)
-    }
-    lastIndex = piece.firstIndex + UInt64(piece.ordinals.count - 1)
-  }
-
-  fileprivate mutating func removeEntries(from index: UInt64) {
-    while let last = termRuns.last, last.firstIndex >= index { termRuns.removeLast() }
-    while let last = pieces.last, last.firstIndex >= index { pieces.removeLast() }
-    if let last = pieces.last {
-      let end = last.ordinals.lowerBound + Int(index - last.firstIndex)
-      pieces[pieces.count - 1].ordinals = last.ordinals.lowerBound..<end
-    }
-    lastIndex = index - 1
   }
 }
 
