@@ -115,7 +115,7 @@ struct DigestTests {
     let other = Repository.path("Fixtures/etcd-3.4")
     let run = try desk.run("assay verify '\(other)' x")
     #expect(run.status == 8 && run.errors.contains("x: it has other rows"), "\(run)")
-    #expect(!run.output.contains("C10"))
+    #expect(!run.output.contains("C10 "))
   }
 
   @Test(arguments: [

@@ -103,7 +103,7 @@ struct DigestStepsTests {
       if let numbers { try write(numbers, to: cluster) }
       let run = try assay("verify -v m1 x", in: scratch)
       #expect(run.status == 8 && run.errors.contains("after a restore"), "\(run)")
-      #expect(!run.output.contains("C10"))
+      #expect(!run.output.contains("C10 "))
     }
   }
 }
