@@ -3,9 +3,9 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// `m1` and `m2` meet every quorum of the founders, but not of the members that went on without them.
+/// Every quorum of the initial cluster includes `m1` or `m2`; after a membership change, one does not.
 ///
-/// Each of the two has each kind of damage that can hide the change.
+/// The test damages their databases and WALs in ways that can hide that change.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct UnseenChangeTests {
   enum Change: CaseIterable { case removal, growth }

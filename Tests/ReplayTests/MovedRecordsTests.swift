@@ -39,7 +39,7 @@ private struct FollowerLog {
     records.append(.entry(index: UInt64(terms.count), term: term))
   }
 
-  /// Returns the records after some blocks of them have landed on others, or behind the last.
+  /// Returns the records after `count` misdirected writes, each over another block or after the end.
   func misdirected(count: Int, _ random: inout SeededGenerator) -> [Record] {
     let size = 2 + random.below(4)
     let written = stride(from: 0, to: records.count, by: size).map { records[$0...].prefix(size) }

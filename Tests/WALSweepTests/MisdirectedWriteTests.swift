@@ -4,7 +4,7 @@ import MemberDriver
 import TestRunning
 import Testing
 
-/// Each sector of a short WAL lands on each other sector, and no database has the entries.
+/// Writes each sector of a short WAL over each other sector; the databases have none of the puts.
 @Suite(.deadline)
 struct `a misdirected write in a WAL` {
   @Test func `a lone member serves or lists each key that can be read`() throws {
@@ -51,7 +51,7 @@ struct `a misdirected write in a WAL` {
     private let frames: [Frame]
     private let files: Files
 
-    /// The leader is restarted between the puts; one of several has then written some in vain.
+    /// Restarts the leader between the puts; in a cluster, its uncommitted entries are overwritten.
     init(memberCount: Int) throws {
       let members = try RunningMembers(memberCount)
       let (before, leader) = (try members.files(), members.group.leader ?? 0)
@@ -66,7 +66,7 @@ struct `a misdirected write in a WAL` {
       files = try members.files().withDatabases(of: before)
       (ledger, frames) = (members.ledger, Frame.all(of: "m\(leader + 1)", in: files))
       try require(memberCount == 1 || frames.contains { $0.key == "/k/197" }, "none was replaced")
-      // The first sectors name the member and its peers. A last one that is missing leaves no trace.
+      // Skip the first sectors, which have the membership. Never move the last: no file shows that loss.
       let first = (frames.first { $0.key != nil }?.range.lowerBound ?? 0) / 512 + 1
       let last = (frames.last { $0.key != nil }?.range.lowerBound ?? 0) / 512
       writes = (first..<last).flatMap { from in
@@ -84,9 +84,10 @@ struct `a misdirected write in a WAL` {
       return damaged
     }
 
-    /// A checksum can be tested if its record and the one before are intact, and still neighbors.
+    /// Returns the keys whose record, previous record and the 120 bytes before that are intact.
     ///
-    /// A damaged frame may claim the next 120 bytes as its own.
+    /// The CRC of a record depends on the previous one. The 120 bytes are a known limit of the
+    /// decoder: it skips the whole length of a damaged frame, even if intact records lie there.
     func readableKeys(after write: Write) -> Set<String> {
       let pairs = zip(frames, frames.dropFirst()).filter { before, frame in
         let bytes = before.range.lowerBound - 120..<frame.range.upperBound

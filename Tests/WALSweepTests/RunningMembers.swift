@@ -48,7 +48,7 @@ final class RunningMembers {
     }
   }
 
-  /// Sends some puts to the leader; if they are held back, only its own WAL has them for now.
+  /// Sends puts to the leader; with `isHeldBack`, it writes them to its WAL but cannot replicate them.
   @discardableResult
   func propose(_ numbers: ClosedRange<Int>, byteCount: Int, isHeldBack: Bool = true) -> [(
     String, CallID

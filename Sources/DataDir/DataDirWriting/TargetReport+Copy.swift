@@ -15,7 +15,7 @@ extension TargetReport {
     groups.map(\.first).filter { $0.severity == .error }.map(\.problem)
   }
 
-  /// A line for each warning that rows may be wrong; a copy has them as etcd serves them.
+  /// One line for each warning that rows may be wrong; a copy keeps such rows unchanged.
   package var rowWarnings: [String] {
     findings.filter(\.doubtsRows).map {
       "warning: \($0.problem.title): \(shown(path)) \($0.place.text)"

@@ -8,7 +8,7 @@ struct HoleTracker {
 
   private var last = LastHoles()
   private var damage: Damage?
-  /// Whether any hole follows the last new entry, also one that is too short for an entry.
+  /// Whether there was damage since the last new entry, even if it is too short to hide an entry.
   private var isInHole = false
   /// The last record whose checksum was tested, and a later one whose checksum was not.
   private var (tested, untested) = (ChainStart?.none, ChainStart?.none)
@@ -48,7 +48,7 @@ struct HoleTracker {
 
   /// Records a valid entry, so the holes before it are no longer at the end of the WAL.
   ///
-  /// One that does not take the log further may come from a misdirected write, and counts as a hole.
+  /// After damage, an old term or index may come from a misdirected write, so it counts as a hole.
   mutating func takeEntry(_ record: DecodedRecord, isRepeated: Bool, after index: UInt64) {
     guard isInHole else { return }
     guard isRepeated else { return (last.afterEntry, isInHole) = ([], false) }

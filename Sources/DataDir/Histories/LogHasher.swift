@@ -15,9 +15,11 @@ struct LogHasher: Sendable {
   private var valid = ValidEntries()
   private var holes = HoleTracker()
   private var commit: UInt64 = 0
-  /// The commit index as far as it follows the entries; a misdirected hard state may precede them.
+  /// Like `commit`, but a hard state counts only for the entries that were read before it.
+  ///
+  /// A misdirected write can put a hard state in front of entries that were overwritten later.
   private var followingCommit: UInt64 = 0
-  /// The last entry of the latest term so far.
+  /// The highest (term, index) pair read so far.
   private var newest: (term: UInt64, index: UInt64) = (0, 0)
   /// Every entry so far, also those that were replaced; their writes, and the first of each.
   private var (all, allWrites, firstWrites) = ([HashedEntry](), [HashedWrite](), [Int]())

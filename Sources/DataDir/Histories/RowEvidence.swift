@@ -40,8 +40,8 @@ enum RowEvidence {
   /// Compares the rows that two databases have at the same revisions.
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
-  /// and leaves their key or their value. A fork does not agree again, so a single difference that
-  /// equal rows follow is damage, too.
+  /// and leaves their key or their value. After a fork all later rows differ, so one different row
+  /// with equal rows after it is also damage.
   static func compareRows(_ one: SourceReader, _ other: SourceReader) throws -> Outcome {
     var rest = try other.rows().rows[...]
     var pairs: [(left: HashedRow, right: HashedRow, sameCount: Int, shared: Int64?)] = []

@@ -348,7 +348,7 @@ private func restore(
   }
 }
 
-/// Returns the warnings about the rows, and the missing options that the database asks for.
+/// Returns the lines to print before a restore: warnings about rows, and recommended options.
 private func advice(
   on source: CheckedDatabase,
   for founders: InitialCluster,

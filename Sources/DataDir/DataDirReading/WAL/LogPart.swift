@@ -1,15 +1,15 @@
 internal import ByteCoding
 
-/// Entries of a WAL without a gap, by their terms and their places in the files.
+/// Consecutive raft entries of a WAL: their terms, and the positions of their records.
 struct LogPart: Equatable, Sendable {
-  /// Index before the first entry.
+  /// Raft index of the first entry, minus one.
   private(set) var baseIndex: UInt64
   private(set) var lastIndex: UInt64
   private(set) var termRuns: [TermRun] = []
   var pieces: [ValidEntries.Piece] = []
   /// The highest commit index that a hard state has recorded within this part.
   var commit: UInt64 = 0
-  /// Whether a later leader's snapshot has replaced it; entries after `commit` then do not count.
+  /// Whether a snapshot from a later leader replaced this part, and so its uncommitted entries.
   var isAbandoned = false
 
   /// Creates a part without entries.
@@ -75,7 +75,7 @@ struct LogPart: Equatable, Sendable {
     lastIndex = piece.firstIndex + UInt64(piece.ordinals.count - 1)
   }
 
-  /// Appends a part if one leader wrote its first entry next, and it comes later in the files.
+  /// Appends `next` if it starts at the next index, in the same term, and later in the WAL.
   ///
   /// - Returns: Whether it did.
   mutating func join(_ next: Self) -> Bool {
@@ -100,10 +100,10 @@ struct LogPart: Equatable, Sendable {
 }
 
 extension [LogPart] {
-  /// Returns parts with damage between them in the order of their indexes, as one log can have them.
+  /// Sorts the parts by raft index, and removes overlaps.
   ///
-  /// A misdirected write moves entries, so their place in the files does not tell which are newer.
-  /// Their terms do: these never fall along a log.
+  /// A misdirected write moves records, so file order does not show which entry is newer. The higher
+  /// term wins instead, because terms never decrease in a raft log.
   func inOrder() -> Self {
     var found = Self()
     for var part in filter({ !$0.isEmpty }).ordered(by: { $0.baseIndex < $1.baseIndex }) {

@@ -59,7 +59,7 @@ package struct ValidEntries: Equatable, Sendable {
 
   /// All parts in file order; new entries go to the last one.
   private var parts: [LogPart] = []
-  /// Once there is damage: the records between each two damages, each taken as a log of its own.
+  /// Each undamaged section of the WAL, read as a separate log; empty if there is no damage.
   private var stretches: [ValidEntries] = []
   /// Position of the part that counts; the later ones come after gaps that no snapshot covers.
   package private(set) var partPosition = 0
@@ -161,7 +161,7 @@ package struct ValidEntries: Equatable, Sendable {
     isConfChange: Bool = false
   ) -> Effect {
     if let last = stretches.indices.last {
-      // A new leader may replace entries from before the damage.
+      // A new leader can overwrite from an index before this section. Start a new section then.
       let isBefore = indexes.lowerBound <= stretches[last].parts.last?.baseIndex ?? 0
       if isBefore { stretches.append(ValidEntries()) }
       stretches[stretches.count - 1].take(indexes, term: term, ordinal: ordinal)

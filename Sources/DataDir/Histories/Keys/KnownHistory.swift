@@ -271,7 +271,7 @@ extension KnownHistory {
   /// - Complexity: O(*n* log *n*) in the keys
   package func keys(guessedAt end: Moment, from proven: KnownHistory) -> Set<UInt64> {
     let (sure, possible) = (end.sureStepCount, end.possibleStepCount)
-    // If the sources contradict each other, the bounds of two steps may be in the wrong order.
+    // Contradictory sources can give an upper bound below the lower one, which would trap.
     let first = proven.match.lower[sure]
     let revisions = first...max(first, proven.match.upper[possible])
     let moment = Moment(sureStepCount: sure, possibleStepCount: possible, revisions: revisions)

@@ -57,10 +57,10 @@ package struct SourceFacts: Sendable {
   /// The highest index that it shows as committed.
   var commit: UInt64 { max(log?.commit ?? 0, database?.index ?? 0, snapshotIndex) }
 
-  /// The same, as far as it knows the members; a change may lie behind damage.
+  /// The highest committed index at which the membership is known; damage may hide a later change.
   var configuredCommit: UInt64 { min(commit, configuredIndex) }
 
-  /// Like ``commit``, but a sole voter commits whatever it has written.
+  /// The commit index; for the only voter of a cluster, the last index of its WAL if that is higher.
   var settledIndex: UInt64 {
     let isSoleVoter = configurations.first?.voterIDs == [memberID]
     return max(commit, isSoleVoter ? log?.lastIndex ?? 0 : 0)
