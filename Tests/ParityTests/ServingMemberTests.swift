@@ -48,10 +48,23 @@ struct ServingMemberTests {
       #expect(run.status == 0, "\(line): \(run)")
       #expect(
         run.errors.contains(/warning: a value has a whole page of zeros.* key large/),
-        "\(run)"
+        "\(line): \(run)"
       )
     }
     #expect(try folder.start("new").control("get", "large").contains("\0"))
+  }
+
+  @Test func `a page of zeros in a value is still named after etcd has moved the value`() throws {
+    try serveAndZeroValue()
+    let server = try folder.start("m")
+    // Each new row of the leaf moves the values in it.
+    for number in 1...3 { try server.control("put", "more\(number)", "value") }
+    try server.control("defrag")
+    server.kill()
+    let zeros = [UInt8(ascii: "v")] + repeatElement(0, count: 4096)
+    try folder.damage("m") { #expect(($0.firstRange(of: zeros)?.upperBound ?? 0) % 4096 != 0) }
+    let report = try folder.verify("m")
+    #expect(report.output.contains("a value has a whole page of zeros"), "\(report)")
   }
 
   @Test func `a repair that keeps a value with a page of zeros is not whole`() throws {

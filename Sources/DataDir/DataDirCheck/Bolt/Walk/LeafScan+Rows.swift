@@ -72,6 +72,20 @@ extension LeafScan {
   /// The unit in which file systems lose data.
   private static let blockByteCount = 4096
 
+  /// Returns the first run of zeros that is at least as long as a block.
+  ///
+  /// It may begin at any offset, because bbolt moves a value whenever it writes its leaf again.
+  private static func blockOfZeros(in value: Range<Int>, _ bytes: RawSpan) -> Range<Int>? {
+    // Such a run contains one of these bytes.
+    for probe in stride(from: value.lowerBound, to: value.upperBound, by: blockByteCount) {
+      var (start, end) = (probe, probe)
+      while end < value.upperBound, bytes.byte(at: end) == 0 { end += 1 }
+      while end > probe, start > value.lowerBound, bytes.byte(at: start - 1) == 0 { start -= 1 }
+      if end - start >= blockByteCount { return start..<end }
+    }
+    return nil
+  }
+
   /// M2: a value that has any other byte has no whole block of zeros.
   private mutating func checkZeros(
     in row: KeyValueView,
@@ -80,20 +94,8 @@ extension LeafScan {
     offset: Int,
     _ bytes: RawSpan
   ) {
-    func isZero(_ range: Range<Int>) -> Bool {
-      range.allSatisfy { bytes.littleEndian(at: $0, as: UInt8.self) == 0 }
-    }
-    let (size, value) = (
-      Self.blockByteCount, offset + row.value.lowerBound..<offset + row.value.upperBound
-    )
-    let starts = stride(
-      from: (value.lowerBound + size - 1) / size * size,
-      through: value.upperBound - size,
-      by: size
-    )
-    guard let start = starts.first(where: { isZero($0..<$0 + size) }), !isZero(value) else {
-      return
-    }
+    let value = offset + row.value.lowerBound..<offset + row.value.upperBound
+    guard let zeros = Self.blockOfZeros(in: value, bytes), zeros != value else { return }
     let key = bytes.array(offset + row.key.lowerBound..<offset + row.key.upperBound)
     let place = Place(
       file: database,
@@ -103,7 +105,8 @@ extension LeafScan {
       revision: .at(at),
       key: .text(key, limit: 120)
     )
-    let observed = "\(size) zeros from byte \(start - value.lowerBound) of \(value.count) on"
+    let start = zeros.lowerBound - value.lowerBound
+    let observed = "\(zeros.count) zeros from byte \(start) of \(value.count) on"
     result.findings.add(
       Finding(.valueZeroed, at: place, observed: observed, expected: "other bytes")
     )
