@@ -264,11 +264,9 @@ struct Oracle {
     guard item.bucket == .key, write.state[item] != nil else { return false }
     let isStored =
       isDatabaseSpared && write.revision <= traces.lastRevision
-    // The checksum of the first record behind damage cannot be tested, and no file tells whether a
-    // later request about the key has failed.
+    // No file tells whether a later request about the key has failed.
     return isStored
-      || traces.entries.isSuperset(of: [write.index, max(write.index, 1) - 1]) && !hadAuth
-        && !files.damages.contains(.misdirectLogSector)
+      || traces.entries.contains(write.index) && !hadAuth
         && !traces.mentions(item.name, after: write.index)
   }
 

@@ -84,18 +84,14 @@ struct `a misdirected write in a WAL` {
       return damaged
     }
 
-    /// Returns the keys whose record, previous record and the 120 bytes before that are intact.
-    ///
-    /// The CRC of a record depends on the previous one. The 120 bytes are a known limit of the
-    /// decoder: it skips the whole length of a damaged frame, even if intact records lie there.
+    /// Returns the keys whose record is intact, at its own place or in the misdirected sector.
     func readableKeys(after write: Write) -> Set<String> {
-      let pairs = zip(frames, frames.dropFirst()).filter { before, frame in
-        let bytes = before.range.lowerBound - 120..<frame.range.upperBound
-        let isMoved = bytes.clamped(to: write.source) == bytes
-        return isMoved
-          || !bytes.overlaps(write.target) && (write.isCopy || !bytes.overlaps(write.source))
+      let intact = frames.filter { frame in
+        frame.range.clamped(to: write.source) == frame.range
+          || !frame.range.overlaps(write.target)
+            && (write.isCopy || !frame.range.overlaps(write.source))
       }
-      return Set(pairs.compactMap(\.1.key))
+      return Set(intact.compactMap(\.key))
     }
   }
 }

@@ -31,8 +31,10 @@ package struct HashedLog: Sendable {
   package internal(set) var skippedWrites: [HashedWrite] = []
   /// The damage at the end of the WAL; nil in a digest.
   var lastHoles: LastHoles?
-  /// The writes after damage whose checksum could not be tested.
-  var untested: [UntestedEntry] = []
+  /// The entries after damage whose checksum could not be tested, each as a log of its own.
+  ///
+  /// Another WAL may prove such an entry through one of its chains.
+  package internal(set) var untested: [(log: HashedLog, chains: [UntestedEntry.Chain])] = []
   /// Whether an entry changes an alarm or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
   /// Index of the first such entry; 0 if there is none.
@@ -122,20 +124,22 @@ package struct HashedLog: Sendable {
     setBeforeDamage(beforeDamage.filter { [lastTerm] in $0.term < lastTerm })
   }
 
-  /// Keeps a put, a deletion or a transaction, which another WAL may prove.
+  /// Keeps an entry after damage apart from those that count.
   mutating func keep(_ record: WALWalk.UntestedRecord, _ holes: HoleTracker) {
-    let (bytes, crc, starts) = (record.bytes, record.crc, holes.chainStarts)
-    guard !starts.isEmpty,
-      case .success(let entry) = Result(catching: { try EntryView(decoding: bytes.rawSpan) }),
+    let bytes = record.bytes
+    guard case .success(let entry) = Result(catching: { try EntryView(decoding: bytes.rawSpan) }),
       entry.type == .normal, entry.index < WALReport.indexBound
     else { return }
     let data = bytes.rawSpan.extracting(entry.data ?? 0..<0)
-    guard [4, 5, 6].contains(LoggedWrite.requestField(of: data)) else { return }
-    var writes: [HashedWrite] = []
-    let found = take(entry, data, record.frameByteCount, into: &writes)
-    untested += starts.map {
-      UntestedEntry(found, writes, holeByteCount: $0.byteCount, checksums: ($0.checksum, crc))
+    var (single, writes) = (HashedLog(), [HashedWrite]())
+    let found = single.take(entry, data, record.frameByteCount, into: &writes)
+    (single.entries, single.writes) = ([found], writes)
+    // Only a put, a deletion or a transaction can join a log later: it changes nothing but keys.
+    let starts = [4, 5, 6].contains(LoggedWrite.requestField(of: data)) ? holes.chainStarts : []
+    let chains = starts.map {
+      UntestedEntry.Chain(from: $0.checksum, over: $0.byteCount, to: record.crc)
     }
+    untested.append((single, chains))
   }
 
   mutating func skip(

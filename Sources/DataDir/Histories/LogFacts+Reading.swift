@@ -32,7 +32,6 @@ extension LogFacts {
     lastState = wal.hardState
     compactions = wal.compactions
     lastHoles = log.lastHoles
-    untested = log.untested
 
     // A stored digest has only hashes, and cannot be read again.
     guard report.origin?.isConnected != false else { return }
@@ -73,6 +72,10 @@ extension LogFacts {
       }
       + log.authChanges.map { ($0.index, $0.bucket, $0.name) }
       + log.alarms.map { ($0.index, .alarm, nil) }
+    untested = log.untested.map { single, chains in
+      let changes = LogFacts(single, at: path).changes
+      return UntestedEntry(single.entries[0], single.writes, changes, chains: chains)
+    }
   }
 }
 

@@ -37,7 +37,9 @@ struct LogHasher: Sendable {
   }
 
   mutating func take(_ step: DecoderStep, _ window: RawSpan, in segment: SegmentFile) {
-    if let record = walk?.untestedRecord(at: step, window, in: segment) { log.keep(record, holes) }
+    if isAfterDamage, let record = walk?.untestedRecord(at: step, window, in: segment) {
+      log.keep(record, holes)
+    }
     if holes.take(step, after: written) { passHole() }
     if case .damage = step { isAfterDamage = true }
     guard case .record(let record) = step else { return }

@@ -36,7 +36,7 @@ extension WALWalk {
     }
   }
 
-  /// Calls a body with each key that a write of these entries names.
+  /// Calls a body with each key that a write names, also in an entry whose checksum fails.
   func forEachWrittenKey(
     progress: any ProgressSink = SilentProgress(),
     until isDone: () -> Bool = { false },
@@ -44,7 +44,7 @@ extension WALWalk {
   )
     throws(FileError)
   {
-    try forEachEntry(progress: progress, until: isDone) { _, data in
+    try forEachEntry(progress: progress, withMismatched: true, until: isDone) { _, data in
       LoggedWrite.visit(data) { write in
         switch write {
         case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))

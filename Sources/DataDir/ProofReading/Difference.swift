@@ -53,8 +53,10 @@ package struct Difference {
   ) {
     let result = ServedState(claim, proof)
     knowsOrder = proof.outcome(of: .base) == .holds && result.doubtedBases.isEmpty
+    let trusted = sources.filter(result.isTrusted).compactMap(\.log)
     // The leader sends a member of several what the others have beyond it.
     let sources = sources.filter { claim.result.isAlone || $0.isOwn || result.isObjected(to: $0) }
+      .map { Self.withUntestedRequests($0, beside: result.isTrusted($0) ? trusted : []) }
     let rows = UnservedRows(result, in: sources)
     let writes = UnservedWrites(result, in: sources)
     for source in sources {
@@ -75,6 +77,21 @@ package struct Difference {
     guard isUnlinked || result.mayBeForeign(sources[0]) else { return }
     let stored = NewestRows(liveIn: own.rows, where: \.isReached).all.map(\.content)
     doubt(.unprovenSource(own.path), about: stored.filter { !result.shows($0) }.map(\.key))
+  }
+
+  /// Adds what the entries right after damage ask for, unless a checked entry has their place.
+  private static func withUntestedRequests(_ source: SourceFacts, beside others: [LogFacts])
+    -> SourceFacts
+  {
+    guard var log = source.log else { return source }
+    let logs = others + [log]
+    let untested = log.untested.filter { next in !logs.contains { $0.hasOrReplaces(next.entry) } }
+    guard !untested.isEmpty else { return source }
+    log.writes = (log.writes + untested.flatMap(\.writes)).ordered { $0.index < $1.index }
+    log.changes += untested.flatMap(\.changes)
+    var source = source
+    source.log = log
+    return source
   }
 
   private mutating func doubt(_ subject: DataLoss.Subject, about keys: [UInt64]) {

@@ -1,6 +1,5 @@
 internal import ByteCoding
 internal import EtcdMessages
-internal import ProtoWire
 internal import WALFormat
 
 /// All that some WALs show of one log: its entries, and how each WAL ends.
@@ -133,23 +132,25 @@ package struct ClusterLog: Sendable {
     func isKnown(_ entry: HashedEntry, to wal: LogFacts) -> Bool {
       wal.entry(at: entry.index) != nil || wals.contains { $0.has(entry) }
     }
-    var chains: [(position: Int, untested: UntestedEntry, copies: [(HashedEntry, LogFacts)])] = []
+    typealias Copies = [(HashedEntry, LogFacts)]
+    var chains: [(position: Int, next: UntestedEntry, UntestedEntry.Chain, copies: Copies)] = []
     for (position, wal) in wals.enumerated() where !wal.untested.isEmpty {
       let history = history(of: wal).compactMap(self.wal)
       for next in wal.untested where !isKnown(next.entry, to: wal) {
         let before = (1..<max(next.entry.index, 1)).reversed()
-        guard let copies = Self.copies(filling: next.holeByteCount, at: before, in: history) else {
-          continue
+        for chain in next.chains {
+          if let copies = Self.copies(filling: chain.holeByteCount, at: before, in: history) {
+            chains.append((position, next, chain, copies.reversed() + [(next.entry, wal)]))
+          }
         }
-        chains.append((position, next, copies.reversed() + [(next.entry, wal)]))
       }
     }
     let wanted = Dictionary(grouping: chains.flatMap(\.copies), by: \.1.path)
     let entries = try wanted.mapValues { try $0[0].1.read($0.map(\.0)) }
     var hasNew = false
-    for (position, untested, copies) in chains where !isKnown(untested.entry, to: wals[position]) {
-      guard untested.follows(copies.compactMap { entries[$1.path]?[$0.index] }) else { continue }
-      wals[position].insert(untested.entry, untested.writes)
+    for (position, next, chain, copies) in chains where !isKnown(next.entry, to: wals[position]) {
+      guard chain.isMade(by: copies.compactMap { entries[$1.path]?[$0.index] }) else { continue }
+      wals[position].insert(next.entry, next.writes)
       hasNew = true
     }
     return hasNew
@@ -263,17 +264,5 @@ extension LogFacts {
     }
     entries.insert(entry, at: entries.partitioningIndex { $0.index > index })
     writes.insert(contentsOf: asked, at: writes.partitioningIndex { $0.index > index })
-  }
-}
-
-extension UntestedEntry {
-  /// Whether its checksum is that of some entries after the start of the hole; it is their last.
-  fileprivate func follows(_ entries: [Entry]) -> Bool {
-    WireGeneration.allCases.contains { generation in
-      checksums.own
-        == entries.reduce(checksums.beforeHole) { checksum, next in
-          CRC32C.update(checksum, next.encoded(as: generation).rawSpan)
-        }
-    }
   }
 }

@@ -7,14 +7,17 @@ package struct LogFacts: Sendable {
   /// Calls a body with each readable entry and its data, from the segment with an index on.
   package typealias Reader = @Sendable (UInt64, (EntryView, RawSpan) -> Void) throws -> Void
 
+  /// A change outside of the keys; the name is the key in the bucket, if the entry has only one.
+  package typealias Change = (index: UInt64, bucket: EtcdBucket, name: [UInt8]?)
+
   /// Path of the WAL, or of a single segment.
   package let path: String
   /// The entries that it has not overwritten itself, by index.
   package var entries: [HashedEntry] = []
   /// The writes of keys that they ask for.
   package var writes: [HashedWrite] = []
-  /// Their other changes; the name is the key in the bucket, if the entry has only one.
-  package var changes: [(index: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
+  /// Their other changes.
+  package var changes: [Change] = []
   /// The entries that raise or clear an alarm.
   package var alarms: [(index: UInt64, isRaised: Bool)] = []
   /// The indexes of the entries, in sequences without a gap.
@@ -82,32 +85,19 @@ package struct LastHoles: Sendable {
   package init() {}
 }
 
-/// An entry after a hole that broke the CRC chain, so its CRC is not verified yet.
-package struct UntestedEntry: Sendable {
-  let entry: HashedEntry
-  let writes: [HashedWrite]
-  let holeByteCount: Int
-  let checksums: (beforeHole: UInt32, own: UInt32)
-
-  /// Creates it from the size of the hole, the last CRC before the hole, and its own stored CRC.
-  package init(
-    _ entry: HashedEntry,
-    _ writes: [HashedWrite],
-    holeByteCount: Int,
-    checksums: (beforeHole: UInt32, own: UInt32)
-  ) {
-    self.entry = entry
-    self.writes = writes
-    self.holeByteCount = holeByteCount
-    self.checksums = checksums
-  }
-}
-
 extension LogFacts {
   /// Returns the entry at an index; nil if the WAL lacks it.
   ///
   /// - Complexity: O(log *n*)
   package func entry(at index: UInt64) -> HashedEntry? { entries[index...index].first }
+
+  /// Whether it has an entry, or one of a later term that has overwritten it.
+  ///
+  /// - Complexity: O(log *n*)
+  package func hasOrReplaces(_ entry: HashedEntry) -> Bool {
+    guard let own = entries[0...entry.index].last else { return false }
+    return (own.term, own.index) >= (entry.term, entry.index)
+  }
 
   /// Returns the indexes without a gap around one; nil if the WAL lacks that entry.
   func run(at index: UInt64) -> ClosedRange<UInt64>? {

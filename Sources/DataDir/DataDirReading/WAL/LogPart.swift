@@ -20,7 +20,7 @@ struct LogPart: Equatable, Sendable {
   /// Returns the term of an entry; nil if it is not in this part.
   func term(at index: UInt64) -> UInt64? {
     guard index > baseIndex, index <= lastIndex else { return nil }
-    return termRuns.last { $0.firstIndex <= index }?.term
+    return termRuns[..<termRuns.partitioningIndex { $0.firstIndex > index }].last?.term
   }
 
   /// Returns the places of the entries from an index on.

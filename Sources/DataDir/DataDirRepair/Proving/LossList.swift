@@ -92,7 +92,8 @@ struct LossList {
         indexes = (index ?? claim.start.index) + 1 ... .max
       case (_, _): return objection
       }
-      let logs = try related.logs.map { try $0.log() }.filter { log in
+      let read = try related.logs.map { try $0.log() }
+      let logs = (read + read.flatMap(\.untested).map(\.log)).filter { log in
         log.writes.contains { $0.kind == .range && indexes.contains($0.index) }
       }
       let deletions = logs.compactMap { WideDeletions(of: $0, at: indexes.contains) }
