@@ -47,7 +47,7 @@ struct ServingMemberTests {
       let run = try folder.run("assay \(line) >/dev/null")
       #expect(run.status == 0, "\(line): \(run)")
       #expect(
-        run.errors.contains(/warning: a value has a whole page of zeros.* key large/),
+        run.errors.contains(/warning: a value has zeros, as if a page was lost.* key large/),
         "\(line): \(run)"
       )
     }
@@ -64,7 +64,7 @@ struct ServingMemberTests {
     let zeros = [UInt8(ascii: "v")] + repeatElement(0, count: 4096)
     try folder.damage("m") { #expect(($0.firstRange(of: zeros)?.upperBound ?? 0) % 4096 != 0) }
     let report = try folder.verify("m")
-    #expect(report.output.contains("a value has a whole page of zeros"), "\(report)")
+    #expect(report.output.contains("a value has zeros, as if a page was lost"), "\(report)")
   }
 
   @Test func `a repair that keeps a value with a page of zeros is not whole`() throws {

@@ -89,11 +89,11 @@ extension Problem {
     evidence: .stage(60, loses: .history, reliesOn: .content),
     redacts: .details
   )
-  /// M2: a block of the file inside a value has only zeros.
+  /// M2: a value has the zeros that a lost block of the file leaves.
   package static let valueZeroed = Problem(
     "mvcc.zeros-in-value",
     "M2",
-    "a value has a whole page of zeros",
+    "a value has zeros, as if a page was lost",
     .warning,
     .mvcc,
     consequence: "unless a client has written them, the disk has lost a block, and etcd serves the "

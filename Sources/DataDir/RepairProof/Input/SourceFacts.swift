@@ -77,7 +77,7 @@ package struct DatabaseFacts: Sendable {
   package var laterRows: RowList = []
   /// The rows that a digest shows to have changed since it was written.
   package var changedRows: RowList = []
-  /// The rows whose value contains a whole page of zeros.
+  /// The rows whose value has the zeros that a lost page leaves.
   package var zeroedRows: RowList = []
   /// A warning about its rows that does not tell which are wrong; nil for none.
   package var warning: Problem?

@@ -43,7 +43,7 @@ extension LeafScan {
       )
     }
     let key = value.extracting(view.key)
-    if view.value.count > Self.blockByteCount {
+    if element.value.upperBound > LostBlock.byteCount {
       checkZeros(in: view, at, item: item, offset: element.value.lowerBound, bytes)
     }
     let start = result.batch.keys.count
@@ -69,24 +69,7 @@ extension LeafScan {
     )
   }
 
-  /// The unit in which file systems lose data.
-  private static let blockByteCount = 4096
-
-  /// Returns the first run of zeros that is at least as long as a block.
-  ///
-  /// It may begin at any offset, because bbolt moves a value whenever it writes its leaf again.
-  private static func blockOfZeros(in value: Range<Int>, _ bytes: RawSpan) -> Range<Int>? {
-    // Such a run contains one of these bytes.
-    for probe in stride(from: value.lowerBound, to: value.upperBound, by: blockByteCount) {
-      var (start, end) = (probe, probe)
-      while end < value.upperBound, bytes.byte(at: end) == 0 { end += 1 }
-      while end > probe, start > value.lowerBound, bytes.byte(at: start - 1) == 0 { start -= 1 }
-      if end - start >= blockByteCount { return start..<end }
-    }
-    return nil
-  }
-
-  /// M2: a value that has any other byte has no whole block of zeros.
+  /// M2: a value that has any other byte has no ``LostBlock``.
   private mutating func checkZeros(
     in row: KeyValueView,
     _ at: RevisionKey,
@@ -95,7 +78,7 @@ extension LeafScan {
     _ bytes: RawSpan
   ) {
     let value = offset + row.value.lowerBound..<offset + row.value.upperBound
-    guard let zeros = Self.blockOfZeros(in: value, bytes), zeros != value else { return }
+    guard let zeros = LostBlock.zeros(in: value, of: bytes), zeros != value else { return }
     let key = bytes.array(offset + row.key.lowerBound..<offset + row.key.upperBound)
     let place = Place(
       file: database,
