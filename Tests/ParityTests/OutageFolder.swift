@@ -64,14 +64,33 @@ struct OutageFolder {
   /// Truncates the WAL before the record that contains `text`; `asZeros` zeroes the rest instead.
   func cutLog(of name: String, before text: String, asZeros: Bool = false) throws {
     try damageLog(of: name) { bytes in
-      let end = try Self.offset(of: text, in: bytes)
-      var (start, next) = (0, 0)
-      while next <= end {
-        let byteCount = (0..<4).reduce(0) { $0 | Int(bytes[next + $1]) << (8 * $1) }
-        (start, next) = (next, next + 8 + (byteCount + 7) / 8 * 8)
-      }
+      let start = try Self.frame(with: text, in: bytes).lowerBound
       bytes.replaceSubrange(start..., with: repeatElement(0, count: asZeros ? 1 << 20 : 0))
     }
+  }
+
+  /// Zeroes the record that contains `text`, and all records up to the next entry.
+  func zeroEntry(of name: String, with text: String) throws {
+    try damageLog(of: name) { bytes in
+      var range = try Self.frame(with: text, in: bytes)
+      // The tenth byte of a frame is the type of its record.
+      while bytes[range.upperBound + 9] != 2 {
+        range = range.lowerBound..<Self.frame(at: range.upperBound, in: bytes).upperBound
+      }
+      bytes.replaceSubrange(range, with: repeatElement(0, count: range.count))
+    }
+  }
+
+  private static func frame(with text: String, in bytes: [UInt8]) throws -> Range<Int> {
+    let offset = try offset(of: text, in: bytes)
+    var found = frame(at: 0, in: bytes)
+    while !found.contains(offset) { found = frame(at: found.upperBound, in: bytes) }
+    return found
+  }
+
+  private static func frame(at start: Int, in bytes: [UInt8]) -> Range<Int> {
+    let byteCount = (0..<4).reduce(0) { $0 | Int(bytes[start + $1]) << (8 * $1) }
+    return start..<start + 8 + (byteCount + 7) / 8 * 8
   }
 
   private func damageLog(of name: String, _ change: (inout [UInt8]) throws -> Void) throws {

@@ -191,6 +191,8 @@ struct Oracle {
   }
 
   /// Returns the number of writes whose state a result has; nil if it never existed.
+  ///
+  /// If its grade names a revision, only a state at that revision counts.
   func count(ofStateOf outcome: RepairTrial.Outcome) -> Int? {
     var past = outcome
     past.buckets = past.buckets.filter { bucket in
@@ -199,7 +201,10 @@ struct Oracle {
       return bucket != .members
         && (bucket != .alarm || trial.cluster.memberCount == 1 && !namesAlarm)
     }
-    return (0...ledger.count).last { wrongItems(in: past, after: $0).isEmpty }
+    return (0...ledger.count).last { count in
+      let revision = ledger.writes[count].revision
+      return outcome.revision ?? revision == revision && wrongItems(in: past, after: count).isEmpty
+    }
   }
 
   /// Requires a whole result of one damage that the files can mend; other yield is only counted.
@@ -227,7 +232,7 @@ struct Oracle {
     if outcome.grade == .earlier {
       try choices.hold(
         count(ofStateOf: outcome) != nil,
-        "graded earlier, and the state never existed"
+        "graded earlier, and the state never existed at revision \(outcome.revision ?? 0)"
       )
     }
     for item in late where early.contains(item) {

@@ -18,6 +18,8 @@ struct RepairTrial {
   struct Outcome {
     let served: Ledger.State
     var grade = Grade.Kind.whole
+    /// The revision that the grade `earlier` names.
+    var revision: Int64?
     let losses: [DataLoss]
     /// The kinds of items that must be as in the ledger.
     var buckets: Set<EtcdBucket>
@@ -213,6 +215,7 @@ struct RepairTrial {
     return Outcome(
       served: try server.serve(disk),
       grade: plan.proof?.grade ?? (isRepaired ? .unproven : .whole),
+      revision: plan.proof.flatMap { Grade($0).revision },
       losses: plan.losses,
       buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : []),
       isRepaired: isRepaired,

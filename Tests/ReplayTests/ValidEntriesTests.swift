@@ -144,6 +144,16 @@ struct ValidEntriesTests {
     }
   }
 
+  @Test func `entries that are missing after a snapshot from the leader are in no run`() {
+    var entries = ValidEntries()
+    entries.take(1...4, term: 1, ordinal: 0)
+    entries.take(commit: 2)
+    entries.take(snapshot: 4, term: 3)
+    entries.take(8...9, term: 3, ordinal: 4)
+    entries.take(commit: 9)
+    #expect(entries.runs.map(\.indexes) == [1...2, 8...9])
+  }
+
   @Test func `behind damage, a copy of committed entries replaces nothing`() {
     var entries = ValidEntries()
     entries.take(1...6, term: 2, ordinal: 0)

@@ -12,9 +12,7 @@ struct `a misdirected write in a WAL` {
     let faults = Sweep.faults(in: Sweep.sample(life.writes, count: 300)) { write in
       let person = try Operator(life.files(after: write), memberCount: 1)
       let served = try person.follow().served(by: 0).keys
-      let listed = person.plan.options.first?.losses.flatMap(\.keys) ?? []
-      let named = served + listed.map { String(decoding: $0, as: UTF8.self) }
-      let unnamed = life.readableKeys(after: write).subtracting(named)
+      let unnamed = life.readableKeys(after: write).subtracting(served + person.listedKeys)
       try require(unnamed.isEmpty, "\(unnamed.sorted()) not named: \(person.text)")
       try require(person.grade != .whole || served == life.ledger, "\(served): \(person.text)")
     }

@@ -37,6 +37,12 @@ struct Operator {
   /// The revision of its earlier state.
   var revision: Int64? { plan.options.first?.grade?.revision }
 
+  /// The keys that its losses list, in order.
+  var listedKeys: [String] {
+    let keys = plan.options.first?.losses.flatMap(\.keys) ?? []
+    return keys.map { String(decoding: $0, as: UTF8.self) }.sorted()
+  }
+
   /// The plan in one line, for a failure.
   var text: String {
     let options = plan.options.map {

@@ -59,9 +59,7 @@ struct IntactLogs {
       // If its disk has lost writes of the database, the tear may hide more: such a WAL vouches for
       // no other voter.
       let vouches = !member.isOwn || dropsVoters
-      // If a record after the torn entry commits it, its client may have got an answer.
-      let mayBeAnswered = log.end == .torn && log.committed.last?.upperBound ?? 0 > log.lastIndex
-      return log.end.isKnown && !(mayBeAnswered && isAlone)
+      return log.end.isKnown
         && (!vouches || log.end != .torn || member.database?.isWhole == true)
         && files.allSatisfy { pool.lastMark(of: $0) <= log.lastIndex }
         && pool.lastAppliedEntry(of: member) <= log.lastIndex
@@ -153,7 +151,12 @@ extension Pool {
     }
     if case .overwritten = conflict(of: source) { return source.commit }
     let roots = source.database?.freeRoots ?? []
-    let behindTear = claim.result.isAlone ? source.log?.entries.last?.index ?? 0 : 0
+    // If a record after a torn entry commits it, its client may have got an answer.
+    let read = max(
+      source.log?.entries.last?.index ?? 0,
+      source.log?.committed.last?.upperBound ?? 0
+    )
+    let behindTear = claim.result.isAlone ? read : 0
     return roots.map(\.index).reduce(
       max(source.commit, source.log?.lastIndex ?? 0, behindTear),
       max

@@ -51,17 +51,16 @@ final class Pool {
       }
       return index - 1
     }
-    // Entries that etcd is still to apply need a replay only if something is compared with it.
+    // A lone member is graded with its revision. Otherwise the entries that etcd is still to apply
+    // need a replay only if something is compared with it.
     let isCompared =
-      result.state != .latest || result.consistentIndex > start.index
+      result.isAlone && !claim.isCopy || result.state != .latest
+      || result.consistentIndex > start.index
       || claim.base.source?.database?.isWhole != true || claim.base.source?.path != all[0].path
       || databases.contains {
         $0.index ?? 0 > start.index || $0.lastRevision > start.revision
           || !$0.isWhole && $0.index == start.index
       } || all.contains { $0.log?.lastIndex ?? 0 > claim.lastIndex || $0.log?.end.isKnown == false }
-      // A result that may lack writes is graded with its revision.
-      || result.isAlone
-        && all.contains { $0.commit > claim.lastIndex || $0.configurations.joined().count > 1 }
     history = try History(
       claim,
       run,
@@ -74,7 +73,6 @@ final class Pool {
     } else {
       revision = history.revision
     }
-
   }
 
   /// Whether the first state has exactly the rows of a database without damage.
