@@ -120,7 +120,8 @@ struct Oracle {
       zip(right, value.bytes).allSatisfy({ $0 == $1 || $0 ^ 2 == $1 || $1 == 0 })
     else { return false }
     let isLogged =
-      traces.entries.contains(write.index) && write.index <= traces.wholeIndex && files.isLogSpared
+      traces.entries.contains(write.index) && write.index <= traces.wholeIndex
+      && (files.isLogSpared || write.index <= traces.wholeCommit)
       && (beginsWithFirstWrite || !write.isConditional && !couldRefuse)
     let isCopied = trial.sources.contains {
       $0.relation == .own && !leftOut.contains($0.path)

@@ -12,6 +12,8 @@ struct Traces {
   private(set) var firstIndex = UInt64.max
   /// The last entry before the first harmed record; 0 if there is none.
   private(set) var wholeIndex: UInt64 = 0
+  /// The highest commit index before that record.
+  private(set) var wholeCommit: UInt64 = 0
   /// The entries whose records are not harmed.
   private(set) var entries: Set<UInt64> = []
   /// Those of them that follow a harmed record.
@@ -52,6 +54,7 @@ struct Traces {
         if kind == .entry { (self.data[index], _) = (data, entries.insert(index)) }
         if kind == .state { committedIndex = max(committedIndex, index) }
         if kind == .entry, isWhole { wholeIndex = index }
+        if kind == .state, isWhole { wholeCommit = max(wholeCommit, index) }
       }
     }
     for path in disk.files.keys where path.hasPrefix(member + "/") {

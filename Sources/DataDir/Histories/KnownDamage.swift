@@ -135,8 +135,7 @@ package struct KnownDamage: Equatable, Sendable {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
     }
     revisions = Set(
-      (causes.filter { $0.isOne(of: Self.wrongRow) } + report.rowsChangedBesideDamagedLog)
-        .compactMap(\.place.revision?.key?.revision)
+      causes.filter { $0.isOne(of: Self.wrongRow) }.compactMap(\.place.revision?.key?.revision)
     )
   }
 
@@ -202,14 +201,6 @@ extension Finding {
 }
 
 extension TargetReport {
-  /// The rows that differ from a committed entry, which no damage later in the WAL can explain.
-  fileprivate var rowsChangedBesideDamagedLog: [Finding] {
-    let commit = parts?.wal?.hardState?.commit ?? 0
-    return groups.filter { $0.first.problem.layer == .wal }.flatMap(\.consequences).filter {
-      $0.problem == .rowChanged && $0.place.index ?? .max <= commit
-    }
-  }
-
   /// Whether the database is proven to have another history than the WAL.
   package var hasOtherHistory: Bool {
     let errors = findings.filter { $0.severity == .error }

@@ -3,6 +3,7 @@ internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
+internal import EtcdMessages
 internal import Findings
 package import Histories
 internal import SchemaFormat
@@ -117,14 +118,17 @@ package struct ReplayAudit<Runner: WorkRunner> {
       return nil
     }
     report.addReplayed(try findingsOfFreePages(report))
+    let isLogDamaged = report.findings.contains {
+      $0.problem.layer == .wal && $0.severity > .notice
+    }
     var replay: ReplayReport
     let finished: FinishedReplay?
     do {
       (replay, finished) = try replayer.replay(
         parts,
         path: report.path,
-        // The entry of the first difference tells where the WAL was cut.
-        showsContents: showsContents || report.logEnd?.isTruncated == true,
+        // The entry of a difference tells where the WAL was cut, and whether it is committed.
+        showsContents: showsContents || isLogDamaged || report.logEnd?.isTruncated == true,
         early
       )
     } catch let error as ReplayError {
@@ -136,6 +140,11 @@ package struct ReplayAudit<Runner: WorkRunner> {
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
     report.parts?.hasRareOutcomes = finished?.assumptions ?? Assumptions() != Assumptions()
     var found = replay.findings(in: parts.layout.database?.name)
+    // Damage may hide the entry that has overwritten an uncommitted one.
+    let commit = parts.wal?.hardState?.commit ?? 0
+    if isLogDamaged {
+      found.removeAll { $0.problem == .rowChanged && $0.place.index ?? .max > commit }
+    }
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
     report.addReplayed(try findingsOfHistory(report, replay, beside: found))
     report.addReplayed(try findingsOfEmptyStart(report))

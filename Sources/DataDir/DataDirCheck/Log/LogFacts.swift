@@ -100,7 +100,7 @@ extension LogFacts {
   }
 
   /// Returns the indexes without a gap around one; nil if the WAL lacks that entry.
-  func run(at index: UInt64) -> ClosedRange<UInt64>? {
+  package func run(at index: UInt64) -> ClosedRange<UInt64>? {
     runs[runs.partitioningIndex { $0.upperBound >= index }...].first
       .flatMap { $0.contains(index) ? $0 : nil }
   }

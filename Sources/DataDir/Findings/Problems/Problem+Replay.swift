@@ -8,7 +8,7 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd serves this row; members with an undamaged database serve the WAL's row",
-    evidence: .stage(90, reliesOn: [.content, .log]),
+    evidence: .stage(90, reliesOn: .content),
     traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )

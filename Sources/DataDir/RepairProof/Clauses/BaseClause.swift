@@ -17,7 +17,7 @@ struct BaseClause {
 
   init(_ pool: Pool) { self.pool = pool }
 
-  func objections() -> [Objection] { firstState() + touchedRows() }
+  func objections() -> [Objection] { firstState() + touchedRows() + changedValues() }
 
   private func firstState() -> [Objection] {
     if case .empty = pool.claim.base, pool.run.isFounding, isEmpty, reachesNamedRevisions {
@@ -241,6 +241,15 @@ struct BaseClause {
     let databases = pool.sources.compactMap(\.database)
     let rows = databases.flatMap { $0.rows.filter { !$0.isIntact } + $0.zeroedRows }
     return doubt(.damagedPage, about: rows, unlessIn: databases)
+  }
+
+  /// `verify` has compared the rows with a WAL only if that leads to them without a hole.
+  private func changedValues() -> [Objection] {
+    guard let log = pool.own.log, !pool.claim.setsLogAside, !start.rows.isEmpty,
+      log.runs.count > 1 || log.run(at: start.index) == nil
+    else { return [] }
+    let keys = ChangedValues(pool, log).keys()
+    return keys.isEmpty ? [] : [Objection(.contradicted, about: keys)]
   }
 
   /// An overflow page has no header, so after lost writes only an entry or a copy proves it.
