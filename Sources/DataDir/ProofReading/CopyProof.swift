@@ -50,7 +50,6 @@ package struct CopyProof {
       facts[0].database?.looseRevision = 0
     }
     var claim = Claim(RepairResult(consistentIndex: 0, lastIndex: last))
-    claim.isCopy = true
     if let position = all.firstIndex(where: { $0 === base }) {
       claim.begin(with: all[position], facts[position])
     }

@@ -77,8 +77,6 @@ package struct Claim {
   package var setsDatabaseAside = false
   /// Whether no member that goes on has a longer log, so that the result must have the rows of all.
   package var isNewest = false
-  /// Whether the result is a backup or an export, which gets no grade.
-  package var isCopy = false
   /// The files that are written.
   package var result: RepairResult
   /// The release and the flags with which the entries are applied.

@@ -151,12 +151,7 @@ extension Pool {
     }
     if case .overwritten = conflict(of: source) { return source.commit }
     let roots = source.database?.freeRoots ?? []
-    // If a record after a torn entry commits it, its client may have got an answer.
-    let read = max(
-      source.log?.entries.last?.index ?? 0,
-      source.log?.committed.last?.upperBound ?? 0
-    )
-    let behindTear = claim.result.isAlone ? read : 0
+    let behindTear = claim.result.isAlone ? source.log?.lastReadIndex ?? 0 : 0
     return roots.map(\.index).reduce(
       max(source.commit, source.log?.lastIndex ?? 0, behindTear),
       max
@@ -176,4 +171,9 @@ extension Pool {
     return history.entry(making: revision) ?? overlap.maker(of: revision)?.index
       ?? min(UInt64(clamping: revision - 1), claim.start.index)
   }
+}
+
+extension LogFacts {
+  /// The last entry that it has or commits; behind a tear, a client may have got an answer for it.
+  var lastReadIndex: UInt64 { max(entries.last?.index ?? 0, committed.last?.upperBound ?? 0) }
 }

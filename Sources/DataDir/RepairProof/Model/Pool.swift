@@ -51,10 +51,15 @@ final class Pool {
       }
       return index - 1
     }
-    // A lone member is graded with its revision. Otherwise the entries that etcd is still to apply
-    // need a replay only if something is compared with it.
+    // A result that may lack writes is graded with its revision.
+    let mayLackWrites = all.contains { source in
+      let roots = source.database?.freeRoots.map(\.index) ?? []
+      return roots.reduce(max(source.commit, source.log?.lastReadIndex ?? 0), max) > claim.lastIndex
+        || source.configurations.joined().count > 1
+    }
+    // Entries that etcd is still to apply need a replay only if something is compared with it.
     let isCompared =
-      result.isAlone && !claim.isCopy || result.state != .latest
+      result.isAlone && mayLackWrites || result.state != .latest
       || result.consistentIndex > start.index
       || claim.base.source?.database?.isWhole != true || claim.base.source?.path != all[0].path
       || databases.contains {
