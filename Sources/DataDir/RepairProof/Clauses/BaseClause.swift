@@ -243,9 +243,10 @@ struct BaseClause {
     return doubt(.damagedPage, about: rows, unlessIn: databases)
   }
 
-  /// `verify` has compared the rows with a WAL only if that leads to them without a hole.
+  /// `verify` has compared the member's rows with its WAL only if that leads to them without a hole.
   private func changedValues() -> [Objection] {
-    guard let log = pool.own.log, !pool.claim.setsLogAside, !start.rows.isEmpty,
+    guard pool.claim.base.source?.path == pool.own.path, let log = pool.own.log,
+      !pool.claim.setsLogAside, !start.rows.isEmpty,
       log.runs.count > 1 || log.run(at: start.index) == nil
     else { return [] }
     let keys = ChangedValues(pool, log).keys()
