@@ -270,7 +270,7 @@ struct Oracle {
     guard item.bucket == .key, write.state[item] != nil else { return false }
     let isStored =
       isDatabaseSpared && write.revision <= traces.lastRevision
-    // No file tells whether a later request about the key has failed.
+    // A later request for the same key may have failed, and no file records that.
     return isStored
       || traces.entries.contains(write.index) && !hadAuth
         && !traces.mentions(item.name, after: write.index)

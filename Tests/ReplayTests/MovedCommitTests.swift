@@ -10,7 +10,7 @@ import WALFormat
 
 @Suite(.deadline)
 struct MovedCommitTests {
-  /// Term 3 has overwritten entries 2 and 3, damage hides that, and its hard state lies too early.
+  /// The records that overwrite entries 2 and 3 are damaged, and a later hard state is misplaced.
   @Test func `a misdirected hard state does not commit the overwritten entries after it`() throws {
     var log = SmallLog()
     log.append(snapshot: 0, term: 0)

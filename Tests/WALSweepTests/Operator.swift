@@ -37,7 +37,7 @@ struct Operator {
   /// The revision of its earlier state.
   var revision: Int64? { plan.options.first?.grade?.revision }
 
-  /// The keys that its losses list, in order.
+  /// The keys that the first option lists as lost, sorted.
   var listedKeys: [String] {
     let keys = plan.options.first?.losses.flatMap(\.keys) ?? []
     return keys.map { String(decoding: $0, as: UTF8.self) }.sorted()

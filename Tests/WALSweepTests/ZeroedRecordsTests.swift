@@ -4,7 +4,7 @@ import MemberDriver
 import TestRunning
 import Testing
 
-/// Zeroes each run of up to four records in the WAL of a lone member; its database has no put.
+/// Zeroes one to four consecutive WAL records of a single member, before any put is applied.
 @Suite(.deadline)
 struct `zeroed records in a WAL` {
   @Test(arguments: [false, true])

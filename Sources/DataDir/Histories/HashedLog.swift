@@ -31,7 +31,7 @@ package struct HashedLog: Sendable {
   package internal(set) var skippedWrites: [HashedWrite] = []
   /// The damage at the end of the WAL; nil in a digest.
   var lastHoles: LastHoles?
-  /// The entries after damage whose checksum could not be tested, each as a log of its own.
+  /// The entries after damage whose CRC could not be verified, each stored as a one-entry log.
   ///
   /// Another WAL may prove such an entry through one of its chains.
   package internal(set) var untested: [(log: HashedLog, chains: [UntestedEntry.Chain])] = []

@@ -140,7 +140,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
     report.parts?.hasRareOutcomes = finished?.assumptions ?? Assumptions() != Assumptions()
     var found = replay.findings(in: parts.layout.database?.name)
-    // Damage may hide the entry that has overwritten an uncommitted one.
+    // An uncommitted entry may have been overwritten in the damaged part of the WAL.
     let commit = parts.wal?.hardState?.commit ?? 0
     if isLogDamaged {
       found.removeAll { $0.problem == .rowChanged && $0.place.index ?? .max > commit }

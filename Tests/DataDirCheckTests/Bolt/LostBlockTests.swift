@@ -8,7 +8,7 @@ import Testing
 struct LostBlockTests {
   private static let byte = UInt8(ascii: "~")
 
-  /// Returns a database whose last row has a value.
+  /// Returns a database file that stores `value` in its last row.
   private func database(with value: [UInt8]) -> [UInt8] {
     var history = StoreHistory.sample(3)
     history.put("/large", "")

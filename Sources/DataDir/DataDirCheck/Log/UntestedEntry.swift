@@ -17,7 +17,7 @@ package struct UntestedEntry: Sendable {
       (self.first, self.holeByteCount, self.last) = (first, holeByteCount, last)
     }
 
-    /// Whether some entries lead from the first CRC to the last; the untested one is their last.
+    /// Whether chaining the CRC over these entries, the untested one last, gives the stored CRC.
     func isMade(by entries: [Entry]) -> Bool {
       WireGeneration.allCases.contains { generation in
         last == entries.reduce(first) { CRC32C.update($0, $1.encoded(as: generation).rawSpan) }

@@ -89,7 +89,7 @@ extension Problem {
     evidence: .stage(60, loses: .history, reliesOn: .content),
     redacts: .details
   )
-  /// M2: a value has the zeros that a lost block of the file leaves.
+  /// M2: a value contains zeros that suggest a lost disk block.
   package static let valueZeroed = Problem(
     "mvcc.zeros-in-value",
     "M2",

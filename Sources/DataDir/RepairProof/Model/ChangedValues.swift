@@ -11,7 +11,7 @@ internal import SchemaFormat
 ///
 /// Next to a hole or an end of the WAL, only a put that cannot have failed tells.
 struct ChangedValues {
-  /// A row that a put has written.
+  /// The position of a put among the WAL's writes, and the revision of its row.
   private typealias Match = (position: Int, revision: Int64)
 
   private let pool: Pool
@@ -23,7 +23,7 @@ struct ChangedValues {
     stored = ContentTable(pool.claim.start.rows, where: \.isPut)
   }
 
-  /// Returns the keys of those rows of the first state.
+  /// Returns the keys whose value in the base differs from their put in the WAL.
   ///
   /// - Complexity: O(*n*) in the rows and writes
   func keys() -> Set<UInt64> {

@@ -2,12 +2,12 @@ internal import ByteCoding
 
 /// Finds the zeros that a lost block of the file leaves in a value, which has no checksum.
 enum LostBlock {
-  /// The unit in which file systems lose data.
+  /// The size of a file system block.
   static let byteCount = 4096
   /// Ordinary values end with up to so many zeros: an empty field of protobuf, or an integer.
   private static let ordinaryEndByteCount = 8
 
-  /// Returns the zeros of the first such block; nil if there is none.
+  /// Returns the range of zeros in a value that looks like a lost block; nil if there is none.
   ///
   /// - Parameters:
   ///   - value: The place of the value.
